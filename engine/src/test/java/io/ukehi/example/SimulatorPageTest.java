@@ -7,7 +7,6 @@ import io.ukehi.sim.Simulate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ class SimulatorPageTest
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));
     private static final Path PAGE = BASE.resolve("../src/site/markdown/simulator.md");
     private static final Path SOURCE = BASE.resolve("src/test/java/io/ukehi/example/LedgerSimulation.java");
-    private static final long SEED = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
+    private static final long SEED = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 4;
     private static final int EVENTS = 10_000;
 

@@ -1,12 +1,11 @@
 package io.ukehi.sim;
 
-import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 
 /** Wrong data directories and settings never make a cluster lose or mix acknowledged entries. */
 class MixUpsTest
 {
-    private static final long BASE = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
+    private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 200;
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,13 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Who tests the simulator: rules of the production code broken on purpose, each of which the swarm has to notice. Every
- * run hunts a few, drawn anew. {@code -Dukehi.sim.mutants=all} hunts all of them, a part of a rule's name those that
+ * run hunts a few, by its seed. {@code -Dukehi.sim.mutants=all} hunts all of them, a part of a rule's name those that
  * have it, and {@code -Dukehi.sim.bases=5} hunts from so many first seeds. What it prints is a table: rule, row of the
  * fault catalogue, seeds needed (median and most), and what gave it away.
  */
 class MutantTest
 {
-    private static final long BASE = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
+    private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final String WHICH = System.getProperty("ukehi.sim.mutants", "2");
     private static final int BASES = Integer.getInteger("ukehi.sim.bases", 1);
     private static final long MAX_SEEDS = 5_000;

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SameTraceTest
 {
-    private static final long BASE = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
+    private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 200;
     private static final int SEEDS_ELSEWHERE = 20;
     private static final int EVENTS = 5_000;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
-import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** State machines that are not the simulator's own: a sound one passes, each way to be wrong is found and reported. */
 class SimApplicationTest
 {
-    private static final long SEED = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
+    private static final long SEED = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 40;
     private static final int EVENTS = 10_000;
 

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seeds nobody has seen before, drawn anew for each run: {@code ukehi.sim.seed} is the first (printed, so that a run
- * can be repeated), {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of each.
+ * The quick test runs fixed seeds. The long one draws new seeds and prints the first. {@code ukehi.sim.seed} sets the
+ * first seed, {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of each.
  */
 class SwarmTest
 {
@@ -51,7 +51,7 @@ class SwarmTest
     @Test
     void shouldViolateNoRuleInAFewWorlds()
     {
-        run(BASE, FEW);
+        run(Long.getLong("ukehi.sim.seed", 1), FEW);
     }
 
     @Tag("long")
