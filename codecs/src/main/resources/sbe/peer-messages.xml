@@ -7,10 +7,11 @@
   itself. In Append, RepairReply, SnapshotOffer and SnapshotChunk it ends with the block, because the data after the block
   has its own checksums.
 
-  Since version 2 every block ends with the identity of the sender's cluster and the sender's life.
+  Version 1 is that of commit 6b53c6c. Version 2, that of df1db305, appends the identity of the sender's cluster and the
+  sender's life to every block. Version 3 appends the sender's term, log and disk to Introduction.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="2" semanticVersion="1.1"
+                   package="io.ukehi.codecs.peer" id="1" version="3" semanticVersion="1.2"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -279,5 +280,11 @@
         <field name="isClaimed" id="16" type="Flag" sinceVersion="2" description="YES: two nodes use the receiver's member id, and the address is that of the other one"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
         <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="term" id="26" type="Term" sinceVersion="3" description="The sender's term"/>
+        <field name="lastLogIndex" id="27" type="Index" sinceVersion="3" description="Last entry in the sender's log"/>
+        <field name="lastLogTerm" id="28" type="Term" sinceVersion="3" description="Term of that entry"/>
+        <field name="isDoubtful" id="31" type="Flag" sinceVersion="3" description="YES: the sender may have lost entries"/>
+        <field name="isLogShort" id="29" type="Flag" sinceVersion="3" description="YES: knownLife began without committed entries that the life before had acknowledged"/>
+        <field name="isDiskSlow" id="30" type="Flag" sinceVersion="3" description="YES: the sender's disk is slow, so it should not lead"/>
     </sbe:message>
 </sbe:messageSchema>

@@ -3,6 +3,7 @@ package io.ukehi.cli;
 import io.ukehi.client.AdminAnswer;
 import io.ukehi.client.ClusterMember;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.offline.ReaddressCommand;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.ClusterOptions;
@@ -10,10 +11,11 @@ import io.ukehi.internal.options.Output;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine;
 
 /** {@code ukehi members}: lists the members, and changes them. */
 @Command(
@@ -96,8 +98,33 @@ final class MembersCommand extends ClusterCommand
         @Override
         public Integer call()
         {
-            return change(cluster, output, member + (isLearner ? " learns" : " votes"), client -> isLearner ?
-                client.addLearner(member, cluster.timeoutNs()) : client.addMember(member, cluster.timeoutNs()));
+            return change(cluster, output, member + (isLearner ? " learns" : " votes"), this::add);
+        }
+
+        private AdminAnswer add(final UkehiClient client)
+        {
+            final AdminAnswer answer = isLearner ?
+                client.addLearner(member, cluster.timeoutNs()) : client.addMember(member, cluster.timeoutNs());
+            if (answer.isSuccess())
+            {
+                System.err.println("A member whose settings name only itself, without ukehi.joining, could begin a " +
+                    "second cluster on an empty disk. Write into its settings: ukehi.members=" + list(client));
+            }
+            return answer;
+        }
+
+        private String list(final UkehiClient client)
+        {
+            try
+            {
+                return client.members(cluster.timeoutNs()).stream().map(known -> known.id() + "=" + known.endpoint())
+                    .collect(Collectors.joining(","));
+            }
+            catch (final UkehiClientException ex)
+            {
+                // The change is committed, so the command must not fail.
+                return "(all that \"ukehi members\" prints)";
+            }
         }
     }
 

@@ -96,6 +96,11 @@ final class StatusCommand extends ClusterCommand
                     MemberStatus.UNBOUNDED == member.doubtfulTo() ? "without a bound" : "up to " + member.doubtfulTo());
             }
         }
+        if (status.leaderId() <= 0 && status.members().stream().anyMatch(member -> 0 != member.doubtfulTo()))
+        {
+            System.out.println("There is no leader. Start all members: a silent one may have those entries. If that " +
+                "is impossible, see \"ukehi recover-quorum --help\".");
+        }
         status.members().forEach(StatusCommand::printSnapshots);
         for (final int silent : status.silent())
         {

@@ -125,6 +125,8 @@ public enum CoverageMark
     QUORUM_IN_DOUBT,
     /** A node that may have lost acknowledged entries hears no leader, and does not stand for election. */
     DOUBTFUL_NODE_WAITS,
+    /** A node that has started learns the term from its witnesses. */
+    TERM_WITNESSED,
     /** A session expires. */
     SESSION_EXPIRED,
     /** A client asks again for a session that it already has. */

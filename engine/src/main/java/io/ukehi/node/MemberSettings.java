@@ -102,6 +102,34 @@ abstract sealed class MemberSettings permits ReplicationSettings
         return settings.get(BOOTSTRAP_TIMEOUT);
     }
 
+    public static final String WITNESS_TIMEOUT_PROP_NAME = "ukehi.witness.timeout";
+    static final Setting<Long> WITNESS_TIMEOUT = ALL.time(WITNESS_TIMEOUT_PROP_NAME, 10 * SECOND, 0, HOUR);
+
+    /** How long a member that starts waits for silent voters, which may know that its directory is an old image. */
+    public NodeContext witnessTimeoutNs(final long value)
+    {
+        return set(WITNESS_TIMEOUT, value);
+    }
+
+    public long witnessTimeoutNs()
+    {
+        return settings.get(WITNESS_TIMEOUT);
+    }
+
+    public static final String WITNESS_REQUIRED_PROP_NAME = "ukehi.witness.required";
+    static final Setting<Boolean> WITNESS_REQUIRED = ALL.flag(WITNESS_REQUIRED_PROP_NAME, false);
+
+    /** After each start the member waits without a limit for all other voters, or for a leader that does without it. */
+    public NodeContext witnessRequired(final boolean value)
+    {
+        return set(WITNESS_REQUIRED, value);
+    }
+
+    public boolean witnessRequired()
+    {
+        return settings.get(WITNESS_REQUIRED);
+    }
+
     public static final String CLUSTER_ID_PROP_NAME = "ukehi.cluster.id";
     static final Setting<Long> CLUSTER_ID = ALL.number(CLUSTER_ID_PROP_NAME, 1, Long.MIN_VALUE, Long.MAX_VALUE);
 

@@ -22,6 +22,7 @@ import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.raft.Role;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AgentTerminationException;
@@ -42,7 +43,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final int PEER_FRAGMENT_LIMIT = 256;
     private static final int CLIENT_FRAGMENT_LIMIT = 256;
     private static final int COMMAND_LIMIT = 256;
-    private static final long CLOCK_SAMPLE_INTERVAL_NS = 10_000_000_000L;
+    private static final long CLOCK_TOLERANCE_MS = 2;
 
     private static final long MIN_SLEEP_NS = 1_000_000L;
     private static final long WAKE_SLACK_NS = 10_000_000L;
@@ -70,7 +71,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private NodeAdmin admin;
     private ClientService clients;
     private int maxCommandLength;
-    private long sampleClockNs;
     private volatile Throwable failure;
     private boolean isInterrupted;
     private boolean isSleeping;
@@ -136,6 +136,18 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         }
     }
 
+    /** The time of day. It shows a step of the system's clock at once, because a suspension shows in no other way. */
+    private long epochNs()
+    {
+        final long epochNs = epochClock.nanoTime();
+        if (Math.abs(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(epochNs)) <= CLOCK_TOLERANCE_MS)
+        {
+            return epochNs;
+        }
+        epochClock.sample();
+        return epochClock.nanoTime();
+    }
+
     private int doCycle()
     {
         if (null != failure)
@@ -144,11 +156,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         }
         cycleCount++;
         final long nowNs = clock.nanoTime();
-        if (nowNs - sampleClockNs > CLOCK_SAMPLE_INTERVAL_NS)
-        {
-            sampleClockNs = nowNs;
-            epochClock.sample();
-        }
+        final long epochNs = epochNs();
         final Raft raft = replica.raft();
         times.onCycle(nowNs, Role.LEADER == raft.role(), replica.log().lastIndex(), raft.commitIndex());
         if (isSleeping)
@@ -165,7 +173,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         {
             onLinksOpened();
         }
-        replica.onCycle(nowNs, epochClock.nanoTime());
+        replica.onCycle(nowNs, epochNs);
         gateway.onCluster(raft.clusterIdentity(), raft.membersToBegin());
         limitCommands(raft.maxCommandLength());
         workCount += peers.poll(PEER_FRAGMENT_LIMIT);

@@ -227,12 +227,17 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             storage.raftConfig(), storage.log, directory.hardState(), directory.doubt(), publisher,
             context.stateMachine(), context.replicaLimits(), listener)
             .snapshots(storage.snapshots, context.snapshotPolicy());
-        replica.cluster(directory.cluster(), new ClusterReporter(
+        final ClusterReporter reporter = new ClusterReporter(
             context.memberId(), context.bootstrapTimeoutNs(), () -> replica.raft().clusterIdentity(),
-            text -> errors.onError(new ClusterException(text))));
+            text -> errors.onError(new ClusterException(text)));
+        replica.cluster(directory.cluster(), reporter);
         if (0 == replica.raft().configurationIndex())
         {
             context.checkReachable();
+        }
+        if (!context.joining() && 1 == context.addresses().size())
+        {
+            reporter.onLoneSettings(replica.raft().configuration());
         }
         final PeerAdapter adapter = new PeerAdapter(
             storage.peerClusterId(), context.groupId(), context.memberId(), new int[0], replica.raft(), drops)

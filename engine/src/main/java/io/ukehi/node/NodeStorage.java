@@ -20,6 +20,7 @@ import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
 import io.ukehi.log.CorruptionPolicy;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +83,7 @@ final class NodeStorage
             storage, context.clusterId(), context.groupId(), context.memberId(),
             ThreadLocalRandom.current().nextLong() | 1, logConfig, clock);
         log = directory.log();
+        directory.cluster().onOrigin(Origin.of(Path.of(context.dataDirectoryName())));
         incarnation = IdentityFile.incarnation(storage);
         if (0 != context.clusterIncarnation() && 0 == log.lastIndex() && incarnation != context.clusterIncarnation())
         {

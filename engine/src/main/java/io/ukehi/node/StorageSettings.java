@@ -363,6 +363,7 @@ abstract sealed class StorageSettings extends ReplicationSettings permits NodeCo
             .address(new PeerEndpoint(memberId(), own().host(), own().peerPort()).address(), own().clientPort())
             .maxCommandLength(maxCommandLength())
             .bootstrapTimeoutNs(bootstrapTimeoutNs())
+            .witnesses(witnessTimeoutNs(), witnessRequired())
             .priority(leaderPriority())
             .turn(groups() > 1 ? groupId() : -1)
             .demotion(demotionTimeoutNs(), demotionMinVoters())

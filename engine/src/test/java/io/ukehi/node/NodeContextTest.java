@@ -335,7 +335,7 @@ class NodeContextTest
             case "idleStrategy" -> "idleStrategyName";
             case "electionTimeoutMin", "electionTimeoutMax", "heartbeatInterval", "sessionTimeout", "readLeaseMargin",
                 "bootstrapTimeout", "demotionTimeout", "repairTimeout", "slowDiskThreshold", "slowDiskTimeout",
-                "snapshotInterval", "forcePause" ->
+                "snapshotInterval", "forcePause", "witnessTimeout" ->
                 name + "Ns";
             default -> name.toString();
         };

@@ -2,6 +2,8 @@ package io.ukehi.sim;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
@@ -38,6 +40,7 @@ final class Machine
     static final long ELECTION_MIN_NS = 100 * MS;
     static final long ELECTION_MAX_NS = 200 * MS;
     static final long INTRODUCTION_NS = 40 * MS;
+    static final long WITNESS_NS = 400 * MS;
     static final long BOOTSTRAP_NS = 3_000 * MS;
 
     private static final int CORRELATION_ID_OFFSET = CommandEntryDecoder.correlationIdEncodingOffset();
@@ -52,6 +55,10 @@ final class Machine
     /** Addresses of the members by their ids, from 1 on, as the settings name them; 0 where there is none. */
     int[] settings;
     SimDisk disk = new SimDisk();
+    /** Tells the files on the disk from a copy of them. */
+    long origin = 1;
+    /** A suspended machine neither runs nor receives. */
+    boolean isSuspended;
     /** When the node last started on the directory that is now on the disk. */
     long runNs;
     /** When it ended last. */
@@ -63,6 +70,8 @@ final class Machine
     private PeerAdapter adapter;
     private long introductionDueNs;
     private boolean isLogEmpty;
+    /** The monotonic clock has stood still for so long. */
+    private long suspendedNs;
 
     Machine(final MixUps world, final int address, final int memberId, final int[] settings, final SimRandom random)
     {
@@ -109,6 +118,7 @@ final class Machine
             .segmentLength(8192).maxPayloadLength(1024).allocationSliceLength(8192).durability(Durability.EVERY)
             .hasPeers(members.length > 1).bootId(1), world::timeNs);
         wal = directory.log();
+        directory.cluster().onOrigin(origin);
         final RaftConfig config = new RaftConfig()
             .nodeId(memberId)
             .configuration(Configuration.ofVoters(members), 0)
@@ -119,6 +129,8 @@ final class Machine
             .logId(directory.logId())
             .newIdentity(random.nextLong() | 1)
             .bootstrapTimeoutNs(BOOTSTRAP_NS)
+            .witnesses(WITNESS_NS, world.isWitnessRequired)
+            .readLease(true)
             .introductionIntervalNs(INTRODUCTION_NS)
             .address("machine:" + address, 1)
             .initialCommitIndex(wal.recovery().commitIndex());
@@ -152,12 +164,19 @@ final class Machine
         endNs = world.timeNs();
         replica.stop();
         replica = null;
+        isSuspended = false;
         disk = disk.handOver();
+    }
+
+    /** Time passes while the machine is suspended. Only its wall clock will show that. */
+    void sleep(final long durationNs)
+    {
+        suspendedNs += durationNs;
     }
 
     void cycle()
     {
-        replica.onCycle(world.timeNs(), world.timeNs());
+        replica.onCycle(world.timeNs() - suspendedNs, world.timeNs());
         if (replica.isRecovering())
         {
             replica.doWork();
@@ -192,7 +211,7 @@ final class Machine
 
     void hear(final byte[] message)
     {
-        replica.onCycle(world.timeNs(), world.timeNs());
+        replica.onCycle(world.timeNs() - suspendedNs, world.timeNs());
         if (!replica.isRecovering())
         {
             adapter.onMessage(new UnsafeBuffer(message), 0, message.length);
@@ -201,7 +220,7 @@ final class Machine
 
     boolean isLeader()
     {
-        return isUp() && Role.LEADER == replica.raft().role();
+        return isUp() && !isSuspended && Role.LEADER == replica.raft().role();
     }
 
     /** A client writes a value; true if it was taken. */
@@ -212,10 +231,17 @@ final class Machine
         return replica.propose(command, 0, command.capacity()) > 0;
     }
 
-    /** Whether the node has lost, or may have lost, what it held. */
+    /** A client reads, and must get a state that has an index. */
+    void read(final Consistency consistency, final long leastIndex)
+    {
+        replica.query(1, leastIndex, consistency, 0, command, 0, 0);
+    }
+
+    /** Whether the node knows that it has lost nothing. */
     boolean isSure()
     {
-        return isUp() && 0 == replica.raft().doubtfulTo() && !replica.raft().isReplaced();
+        return isUp() && 0 == replica.raft().doubtfulTo() && !replica.raft().isReplaced() &&
+            !replica.raft().isAwaitingWitnesses();
     }
 
     long lifeNumberOf(final int id)
@@ -235,7 +261,7 @@ final class Machine
             (isUp() ? " " + replica.raft().role() + " term " + replica.raft().term() + " leader " +
                 replica.raft().leaderId() + " last " + wal.lastIndex() + " commit " + replica.raft().commitIndex() +
                 " cluster " + Long.toHexString(replica.raft().clusterIdentity()) +
-                (isSure() ? "" : " DOUBTFUL") : " down");
+                (isSure() ? "" : " DOUBTFUL") + (isSuspended ? " suspended" : "") : " down");
     }
 
     /** Messages go to the address in the settings, and to the one that the member has introduced itself from. */
@@ -285,6 +311,13 @@ final class Machine
             final Reply reply)
         {
         }
+
+        @Override
+        public boolean onQuery(
+            final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+        {
+            return true;
+        }
     }
 
     private final class Listener implements ReplicaListener
@@ -316,6 +349,20 @@ final class Machine
             final boolean isProposedHere)
         {
             world.onCommitted(Machine.this, header.index(), header.correlationId(), isProposedHere);
+        }
+
+        @Override
+        public void onQuery(
+            final long clientId,
+            final long leastIndex,
+            final QueryCode code,
+            final long index,
+            final DirectBuffer reply,
+            final int offset,
+            final int length)
+        {
+            Violation.check(QueryCode.ANSWERED != code || index >= leastIndex,
+                "a read shows all that was acknowledged before it", address, leastIndex);
         }
 
         @Override

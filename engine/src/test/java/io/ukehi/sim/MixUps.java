@@ -1,9 +1,11 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.raft.ClaimedMemberException;
 import io.ukehi.log.StorageException;
 import io.ukehi.raft.Role;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,11 +16,12 @@ import java.util.Set;
 
 /**
  * Simulates operators' mistakes, from one seed: disks are lost, directories are restored from older copies, copied to
- * other machines and swapped between clusters, log files are deleted, and settings name other members than before. The
- * network and the disks themselves work. The rules are:
+ * other machines and swapped between clusters, log files are deleted, and settings name other members than before.
+ * Machines are suspended. The network and the disks themselves work. The rules are:
  * <ul>
  *   <li>an entry of a cluster is the same for all of its members, and a term has one leader;</li>
  *   <li>every later leader of a cluster has all acknowledged entries;</li>
+ *   <li>a read shows all that was acknowledged before it;</li>
  *   <li>no member begins a cluster while members of an existing one can tell it, or before it has waited for silent
  *   ones;</li>
  *   <li>after the mistakes, a cluster has a leader if most of its members have lost nothing.</li>
@@ -54,6 +57,9 @@ final class MixUps
     /** Machines whose directory is an older copy that has not caught up. */
     private final Set<Machine> restored = new HashSet<>();
     private final boolean isEqualLists;
+    /** The setting with which an image of a volume is as safe as a copy of files. */
+    final boolean isWitnessRequired;
+    private final int size;
     private long timeNs = SimSettings.MS;
     private long order;
     private long value;
@@ -64,17 +70,18 @@ final class MixUps
     MixUps(final long seed)
     {
         random = new SimRandom(SimRandom.mix(seed) ^ 0x6D69785570L);
-        final int size = random.between(1, MAX_MEMBERS);
+        isWitnessRequired = 0 == random.nextInt(3);
+        size = random.between(1, MAX_MEMBERS);
         isEqualLists = random.nextInt(4) > 0;
-        addCluster(size);
+        addCluster();
         if (random.nextInt(3) == 0)
         {
             // Another one, whose members have the same ids.
-            addCluster(size);
+            addCluster();
         }
     }
 
-    private void addCluster(final int size)
+    private void addCluster()
     {
         final int first = machines.size();
         for (int id = 1; id <= size; id++)
@@ -99,6 +106,10 @@ final class MixUps
         try
         {
             machines.forEach(this::start);
+            if (isEqualLists && size >= 3 && random.nextBoolean())
+            {
+                forgetBehindTheBackOfAMinority();
+            }
             for (int i = 0; i < ACTS; i++)
             {
                 pass(random.nextLong(4 * Machine.ELECTION_MAX_NS));
@@ -148,16 +159,25 @@ final class MixUps
             {
                 final Message message = messages.poll();
                 final Machine to = machines.get(message.to - 1);
-                if (to.isUp())
+                if (to.isUp() && !to.isSuspended)
                 {
                     guarded(to, () -> to.hear(message.bytes));
                 }
             }
             for (final Machine machine : machines)
             {
-                if (machine.isUp())
+                if (machine.isSuspended)
+                {
+                    machine.sleep(STEP_NS);
+                }
+                else if (machine.isUp())
                 {
                     guarded(machine, machine::cycle);
+                }
+                if (machine.isLeader() && 0 == random.nextInt(20))
+                {
+                    machine.read(random.nextBoolean() ? Consistency.LEASE : Consistency.LINEARIZABLE,
+                        acknowledged.getOrDefault(machine.replica().raft().clusterIdentity(), 0L));
                 }
                 if (machine.isLeader() && 0 == random.nextInt(20) && machine.write(++value))
                 {
@@ -187,6 +207,47 @@ final class MixUps
     void send(final int from, final int to, final byte[] bytes)
     {
         messages.add(new Message(timeNs + random.nextLong(5 * SimSettings.MS), order++, from, to, bytes));
+    }
+
+    /**
+     * A minority is down or suspended while the others acknowledge entries. Then one of those forgets them, and meets
+     * the minority while all members that know better are down.
+     */
+    private void forgetBehindTheBackOfAMinority()
+    {
+        pass(0 == random.nextInt(8) ? 0 : random.nextLong(4 * Machine.ELECTION_MAX_NS));
+        final List<Machine> members = new ArrayList<>(machines.subList(0, size));
+        Collections.rotate(members, random.nextInt(size));
+        final Machine forgetful = members.getLast();
+        final List<Machine> minority = members.subList(0, (size - 1) / 2);
+        final SimDisk image = forgetful.disk.afterKill();
+        if (random.nextBoolean())
+        {
+            forgetful.kill();
+            start(forgetful);
+            pass(random.nextLong(2 * Machine.ELECTION_MAX_NS));
+        }
+        minority.forEach(machine -> machine.isSuspended = true);
+        pass(5 * Machine.ELECTION_MAX_NS);
+        members.forEach(machine -> tell("before the majority is killed", machine));
+        members.stream().filter(machine -> !machine.isSuspended || 0 == random.nextInt(3)).forEach(Machine::kill);
+        final boolean isLost = 0 == random.nextInt(3);
+        isStruck = isLost;
+        forgetful.disk = isLost ? new SimDisk() : image;
+        forgetful.origin += isWitnessRequired ? 0 : 1;
+        start(forgetful);
+        tell(isLost ? "disk lost" : "older copy", forgetful);
+        pass(Machine.ELECTION_MIN_NS);
+        minority.forEach(machine -> machine.isSuspended = false);
+        minority.stream().filter(machine -> !machine.isUp()).forEach(this::start);
+        pass(random.nextLong(3 * Machine.WITNESS_NS));
+        members.stream().filter(machine -> !machine.isUp()).forEach(this::start);
+        for (long ns = 0; !isLost && !forgetful.isSure() && ns < PATIENCE_NS; ns += Machine.ELECTION_MIN_NS)
+        {
+            pass(Machine.ELECTION_MIN_NS);
+        }
+        Violation.check(isLost || forgetful.isSure(), "an older copy votes again when all members are up",
+            forgetful.address, timeNs);
     }
 
     private void act()

@@ -31,6 +31,7 @@ final class MutantCatalogue
         liveness();
         clusters();
         timers();
+        witnesses();
         MUTANTS.addAll(PushMutants.all());
         MUTANTS.addAll(TapMutants.all());
     }
@@ -145,7 +146,7 @@ final class MutantCatalogue
             "            state.term(), state.epochNs() + state.wallCorrectionNs, state.log.lastClusterTimeNs())",
             "Math.max(state.epochNs(), state.log.lastClusterTimeNs())");
         add(63, "a new leader goes by its wall clock", "internal/consensus/ClusterClock",
-            "if (isFollowing && ", "if (false && isFollowing && ");
+            "isEntryNews = isFollowing && ", "isEntryNews = false && isFollowing && ");
         add(24, "a comparison is not made", "kv/KvStateMachine",
             "if (isExpected(record, command.expectation(), command.expectedOffset(), command.expectedLength()))",
             "if (true)");
@@ -485,5 +486,21 @@ final class MutantCatalogue
         add(46, "timers fire in another order after a restored snapshot", "internal/statemachine/Timers",
             "add(timerId, buffer.getLong(offset + at + Long.BYTES, LITTLE_ENDIAN));",
             "add(timerId, buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN));");
+    }
+
+    private static void witnesses()
+    {
+        add(40, "witnesses: a copy does not wait for them", "internal/consensus/Witnesses",
+            " || state.memory.isCopy();", ";");
+        add(40, "witnesses: a copy votes for a log without their entries", "internal/consensus/Witnesses",
+            "null == answer || answer.isCoveredBy(lastTerm, lastIndex);", "true;");
+        add(40, "witnesses: a copy believes any leader", "internal/consensus/Witnesses",
+            "(isLeaderConfirmed || haveAllAnswered())", "(state.hasLeader() || haveAllAnswered())");
+        add(40, "witnesses: a new directory believes any leader", "internal/consensus/Doubt",
+            "&& !isClusterFound ", "&& false ");
+        add(40, "suspension: members in doubt confirm reads", "internal/consensus/Leadership",
+            "replicators[i].confirmedRound", "replicators[i].heartbeatSequence");
+        add(63, "suspension: a lease outlasts it", "internal/consensus/RaftState",
+            "hasJumped = true;", "hasJumped = false;");
     }
 }

@@ -332,6 +332,7 @@ final class SimSettings
             .logId(logId)
             .newIdentity(ofNode.nextLong() | 1)
             .bootstrapTimeoutNs(bootstrapNs())
+            .witnesses(8 * introductionNs(), false)
             .introductionIntervalNs(introductionNs())
             .address("node" + id + ":1", 2)
             .readLease(isReadLease)

@@ -34,9 +34,11 @@ final class ClusterClock
     /** Term and time of the entry that was newest when the clock was set. */
     private long newestTerm;
     private long newestNs;
-    /** A time that another node has sent in this cycle, and its term; 0 if none has. */
+    /** The last time that another node has sent, and its term; 0 if none has. Older entries may arrive after it. */
     private long toldTerm;
     private long toldNs;
+    private long toldSinceNs;
+    private boolean isToldNews;
     /** Whether others know the time. */
     private boolean isKnownElsewhere;
 
@@ -52,17 +54,20 @@ final class ClusterClock
     void onCycle(final long newNowNs, final boolean isFollowing, final long entryTerm, final long entryNs)
     {
         nowNs = newNowNs;
-        if (isFollowing && 0 != entryNs && !(isSet && entryNs == newestNs && entryTerm == newestTerm))
+        toldSinceNs = isToldNews ? nowNs : toldSinceNs;
+        final boolean isEntryNews = isFollowing && 0 != entryNs &&
+            !(isSet && entryNs == newestNs && entryTerm == newestTerm);
+        if (isEntryNews)
         {
             set(entryTerm, entryNs);
         }
-        if (0 != toldNs && (0 == entryNs || toldTerm == entryTerm))
+        if ((isToldNews || isEntryNews) && 0 != toldNs && (0 == entryNs || toldTerm == entryTerm))
         {
-            set(toldTerm, Math.max(toldNs, entryNs));
+            set(toldTerm, Math.max(toldNs + nowNs - toldSinceNs, entryNs));
         }
         newestTerm = entryTerm;
         newestNs = entryNs;
-        toldNs = 0;
+        isToldNews = false;
     }
 
     /** The present cluster time, 0 if it is unknown. */
@@ -82,13 +87,16 @@ final class ClusterClock
      *
      * @param ofTerm    of the leader whose time that node uses.
      * @param newToldNs its cluster time; 0 if it knows none.
-     * @param isLeader  whether this node follows the sender. Otherwise the time counts only if this node knows none.
+     * @param isLeader  whether this node follows the sender. Otherwise the time counts only if this node knows none
+     *                  of that term.
      */
     void onTold(final long ofTerm, final long newToldNs, final boolean isLeader)
     {
         isKnownElsewhere |= 0 != newToldNs;
-        if (0 != newToldNs && (isLeader || !isSet) && (0 == toldNs || ofTerm >= toldTerm))
+        final boolean isWanted = isLeader || !isSet || ofTerm > Math.max(term, toldTerm);
+        if (0 != newToldNs && isWanted && (!isToldNews || ofTerm >= toldTerm))
         {
+            isToldNews = true;
             toldTerm = ofTerm;
             toldNs = newToldNs;
         }

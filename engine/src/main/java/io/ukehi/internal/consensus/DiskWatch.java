@@ -3,8 +3,8 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.raft.RaftLog;
 
 /**
- * Watches how long the leader's own disk takes to make entries durable. A slow disk does not endanger the data, but
- * delays the clients. Then another member should lead.
+ * Watches how long this node's disk takes to make entries durable. A leader's slow disk does not endanger the data, but
+ * delays the clients. Then another member should lead, until this node has seen as a follower that its disk is quick.
  * <p>
  * The same is true for a full disk, if others have room: a leader that cannot store its first entry cannot even answer
  * reads.
@@ -18,7 +18,10 @@ final class DiskWatch
     private long watchedIndex;
     private long watchedNs;
     private boolean isWatching;
-    private long slowSinceNs;
+    private boolean isLate;
+    /** Whether the last entries in a row were slow or quick, and since when. */
+    private boolean isRunLate;
+    private long runSinceNs;
     private boolean isSlow;
     private boolean isFull;
     private long fullSinceNs;
@@ -28,11 +31,9 @@ final class DiskWatch
         this.state = state;
     }
 
-    /** Forgets the disk's times, because leadership begins, or an attempt to hand it over was made. */
+    /** Forgets a full disk, because leadership begins, or an attempt to hand it over was made. */
     void begin()
     {
-        isWatching = false;
-        isSlow = false;
         isFull = false;
     }
 
@@ -56,25 +57,42 @@ final class DiskWatch
         return isFull && state.nowNs() - fullSinceNs >= state.config.electionTimeoutMaxNs && state.log.isFull();
     }
 
-    /** Whether all watched entries were slow for the tolerated time. Called once in a cycle. */
-    boolean isSlowForLong()
+    /** Whether all watched entries were slow for the tolerated time, and have not been quick for as long since. */
+    boolean isSlow()
     {
-        final long thresholdNs = state.config.slowDiskThresholdNs;
-        if (0 == thresholdNs)
+        return isSlow;
+    }
+
+    /** Whether the disk is slow, and so is the entry that is watched in this cycle. */
+    boolean isSlowNow()
+    {
+        return isSlow && isLate;
+    }
+
+    /** Called once in a cycle. Returns whether {@link #isSlow()} has changed. */
+    boolean doWork()
+    {
+        if (0 == state.config.slowDiskThresholdNs)
         {
             return false;
         }
-        final long waitedNs = state.nowNs() - watchedNs;
-        boolean isSlowNow = false;
+        final boolean wasSlow = isSlow;
+        // A follower may remove the watched entry.
+        isWatching &= watchedIndex <= state.log.lastIndex();
+        isLate = isWatching && state.nowNs() - watchedNs > state.config.slowDiskThresholdNs;
         if (isWatching)
         {
-            isSlowNow = waitedNs > thresholdNs;
             isWatching = state.log.durableIndex() < watchedIndex;
-            if (isSlowNow && !isSlow)
+            if (isLate || !isWatching)
             {
-                slowSinceNs = watchedNs;
+                onEntry(watchedNs);
             }
-            isSlow = isWatching ? isSlow || isSlowNow : isSlowNow;
+        }
+        else if (watchedIndex != state.log.lastIndex() && state.log.durableIndex() == state.log.lastIndex())
+        {
+            // The entry was durable before this class could watch it.
+            watchedIndex = state.log.lastIndex();
+            onEntry(state.nowNs());
         }
         if (!isWatching && state.log.durableIndex() < state.log.lastIndex())
         {
@@ -82,6 +100,19 @@ final class DiskWatch
             watchedIndex = state.log.lastIndex();
             watchedNs = state.nowNs();
         }
-        return isSlowNow && state.nowNs() - slowSinceNs >= state.config.slowDiskTimeoutNs;
+        return isSlow != wasSlow;
+    }
+
+    private void onEntry(final long appendedNs)
+    {
+        if (isLate != isRunLate)
+        {
+            isRunLate = isLate;
+            runSinceNs = appendedNs;
+        }
+        if (state.nowNs() - runSinceNs >= state.config.slowDiskTimeoutNs)
+        {
+            isSlow = isRunLate;
+        }
     }
 }

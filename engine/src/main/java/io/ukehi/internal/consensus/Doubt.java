@@ -25,6 +25,9 @@ import io.ukehi.internal.raft.RaftListener;
  * leader's up to the lower of the two, and durable, nothing owed is missing: only then is the doubt cleared, and that
  * is durable before the first vote or acknowledgement.
  * <p>
+ * <b>An older copy</b> of a directory has lost its term too, so its leader may be a deposed one. It asks that leader
+ * only after {@link Witnesses} have told it the term. So does a new node whose leader has entries.
+ * <p>
  * <b>A new node</b>, with a new data directory, may have lost an earlier one, with its term and vote. It is in doubt
  * like any other, with one exception: while its log is empty it votes for candidates with empty logs, and may be one.
  * Otherwise no cluster could begin. A candidate with entries does not get its vote until it has caught up. Then the
@@ -47,16 +50,22 @@ final class Doubt
 
     private final RaftState state;
     private final DoubtStore store;
+    private final Witnesses witnesses;
     private Bootstrap bootstrap;
     private long doubtfulTo;
     /** Term of the leader that has answered last. */
     private long answeredTerm = -1;
     private long askAgainNs;
+    /** Whether this life has been in doubt, and so knows that its log may have become shorter. */
+    private boolean isLossKnown;
+    /** Whether this new node has met a leader with entries. */
+    private boolean isClusterFound;
 
-    Doubt(final RaftState state, final DoubtStore store)
+    Doubt(final RaftState state, final DoubtStore store, final Witnesses witnesses)
     {
         this.state = state;
         this.store = store;
+        this.witnesses = witnesses;
         this.doubtfulTo = store.doubtfulTo();
     }
 
@@ -68,6 +77,11 @@ final class Doubt
 
     void start()
     {
+        isLossKnown = DoubtStore.NO_DOUBT != doubtfulTo;
+        if (!store.isNew())
+        {
+            witnesses.start();
+        }
         askAgainNs = state.nowNs();
     }
 
@@ -79,13 +93,13 @@ final class Doubt
     /** Whether this node may be elected. */
     boolean mayStand()
     {
-        return !isDoubtful() || isBlank();
+        return (!isDoubtful() || isBlank()) && !witnesses.isWaiting();
     }
 
     /** Whether this node may vote for a candidate whose log ends with an entry; 0 if it is empty. */
-    boolean mayVoteFor(final long lastLogIndex)
+    boolean mayVoteFor(final long lastLogTerm, final long lastLogIndex)
     {
-        return !isDoubtful() || (isBlank() && 0 == lastLogIndex);
+        return (!isDoubtful() || (isBlank() && 0 == lastLogIndex)) && witnesses.isComplete(lastLogTerm, lastLogIndex);
     }
 
     /** Whether this node has no entries, and knows of no earlier ones. */
@@ -117,7 +131,14 @@ final class Doubt
      */
     boolean onOlderCopy()
     {
-        if (store.isNew() || Long.MAX_VALUE == doubtfulTo)
+        if (store.isNew())
+        {
+            return false;
+        }
+        state.memory.isCopy(true);
+        witnesses.require();
+        isLossKnown = true;
+        if (Long.MAX_VALUE == doubtfulTo)
         {
             return false;
         }
@@ -126,6 +147,12 @@ final class Doubt
         answeredTerm = -1;
         askAgainNs = state.nowNs();
         return true;
+    }
+
+    /** A leader says that this node has started without entries that it had acknowledged. True if that is news. */
+    boolean onShortLog()
+    {
+        return !isLossKnown && onOlderCopy();
     }
 
     /**
@@ -143,7 +170,7 @@ final class Doubt
     int ask()
     {
         if (!isDoubtful() || answeredTerm == state.term() || RaftListener.NO_LEADER == state.leaderId() ||
-            state.nowNs() - askAgainNs < 0)
+            !witnesses.isTermKnown() || state.nowNs() - askAgainNs < 0)
         {
             return 0;
         }
@@ -160,11 +187,16 @@ final class Doubt
     void onLeaderLog(final int fromId, final long term, final long incarnation, final long lastIndex)
     {
         if (!isDoubtful() || incarnation != state.config.incarnation || term != state.term() ||
-            fromId != state.leaderId())
+            fromId != state.leaderId() || !witnesses.isTermKnown())
         {
             return;
         }
-        if (lastIndex > 0)
+        if (lastIndex > 0 && store.isNew() && !isClusterFound && state.config.bootstrapTimeoutNs > 0)
+        {
+            isClusterFound = true;
+            witnesses.require();
+        }
+        else if (lastIndex > 0)
         {
             answeredTerm = state.term();
             doubtfulTo = Math.min(doubtfulTo, lastIndex);
@@ -189,7 +221,7 @@ final class Doubt
             CoverageMark.DOUBT_HEALED.hit();
             end();
         }
-        return isDoubtful() ? NOTHING : index;
+        return isDoubtful() || !witnesses.isTermKnown() ? NOTHING : index;
     }
 
     private void end()

@@ -262,7 +262,7 @@ final class Election
         final int fromId = request.peerId;
         final VoteKind kind = request.voteKind;
         final long term = request.term;
-        final boolean isElectable = isUpToDate(request) && doubt.mayVoteFor(request.lastIndex);
+        final boolean isElectable = isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);
         if (VoteKind.PRE_VOTE == kind)
         {
             final boolean isRefusedByLoyalty = term > state.term() && isElectable && isLoyal();

@@ -19,6 +19,7 @@ final class Handover
     private int target = NO_TARGET;
     private long deadlineNs;
     private long askDueNs;
+    private long giveWayNs;
 
     Handover(final RaftState state, final Leadership leadership, final Lives lives, final DiskWatch disk)
     {
@@ -33,6 +34,7 @@ final class Handover
     {
         target = NO_TARGET;
         disk.begin();
+        giveWayNs = state.nowNs();
     }
 
     boolean isUnderWay()
@@ -47,13 +49,14 @@ final class Handover
             CoverageMark.TRANSFER_GIVEN_UP.hit();
             target = NO_TARGET;
         }
-        if (disk.isSlowForLong())
+        if (disk.isSlowNow() && state.nowNs() - giveWayNs >= 0)
         {
-            // If no other member is better, the next attempt comes after the same time.
-            disk.begin();
-            if (toSuccessor())
+            final Replicator successor = successor(false);
+            if (null != successor && isFit(successor) && toSuccessor())
             {
                 CoverageMark.SLOW_DISK_LEADER_GIVES_WAY.hit();
+                // Commands wait during a transfer, also during one that fails.
+                giveWayNs = state.nowNs() + state.config.slowDiskTimeoutNs;
             }
         }
         if (disk.isFullForLong())
@@ -121,25 +124,46 @@ final class Handover
         return state.sender.send(state.message(Message.Type.TIMEOUT_NOW, targetId));
     }
 
-    /** Whether a peer answers, and has reported no full disk. */
-    boolean hasRoom(final Replicator peer)
+    /** Whether a peer answers, and has reported neither a full disk nor a slow one. */
+    boolean isFit(final Replicator peer)
     {
-        return !lives.of(peer.peerId).isDiskFull && peer.silentNs() <= state.config.electionTimeoutMinNs;
+        return isAnswering(peer) && hasRoom(peer) && !lives.of(peer.peerId).isDiskSlow;
     }
 
-    /** The voter with the most complete log; null if there is none. */
+    private boolean hasRoom(final Replicator peer)
+    {
+        return !lives.of(peer.peerId).isDiskFull;
+    }
+
+    private boolean isAnswering(final Replicator peer)
+    {
+        return peer.silentNs() <= state.config.electionTimeoutMinNs;
+    }
+
+    /** The best of the voters that answer; null if there is none. */
     private Replicator successor(final boolean isForRoom)
     {
         Replicator best = null;
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
             final Replicator peer = leadership.replicator(state.membership.peer(i));
-            if (state.membership.isVoter(i) && (!isForRoom || hasRoom(peer)) &&
-                (null == best || peer.matchIndex() > best.matchIndex()))
+            if (state.membership.isVoter(i) && isAnswering(peer) && (!isForRoom || hasRoom(peer)) &&
+                (null == best || isBetter(peer, best)))
             {
                 best = peer;
             }
         }
         return best;
+    }
+
+    /** The disk decides between peers that have all committed entries; then the log, then the newest answer. */
+    private boolean isBetter(final Replicator peer, final Replicator other)
+    {
+        if (isFit(peer) != isFit(other) && Math.min(peer.matchIndex(), other.matchIndex()) >= state.commitIndex())
+        {
+            return isFit(peer);
+        }
+        return peer.matchIndex() == other.matchIndex() ?
+            peer.confirmedRound > other.confirmedRound : peer.matchIndex() > other.matchIndex();
     }
 }

@@ -61,7 +61,8 @@ final class Leadership
         final FencingTokenState tokens,
         final Doubt doubt,
         final Lives lives,
-        final Bootstrap bootstrap)
+        final Bootstrap bootstrap,
+        final DiskWatch disk)
     {
         this.state = state;
         this.tokens = tokens;
@@ -70,7 +71,7 @@ final class Leadership
         this.bootstrap = bootstrap;
         this.changes = new ConfigurationChange(state, this, lives);
         this.plan = new Reconfiguration(state, this);
-        this.disk = new DiskWatch(state);
+        this.disk = disk;
         this.handover = new Handover(state, this, lives, disk);
         this.preference = new Preference(state, this);
         this.demotion = new Demotion(state, this);
@@ -300,12 +301,12 @@ final class Leadership
         }
     }
 
-    /** Highest round of heartbeats that a majority, this node included, has answered in this term; 0 for none. */
+    /** Highest round of heartbeats that a majority, this node included, has confirmed in this term; 0 for none. */
     long answeredRound()
     {
         for (int i = 0; i < replicators.length; i++)
         {
-            values[i] = replicators[i].heartbeatSequence;
+            values[i] = replicators[i].confirmedRound;
         }
         return Math.max(0, state.membership.reached(values, heartbeatRound));
     }
@@ -435,6 +436,9 @@ final class Leadership
         if (Message.Type.ACK == message.type)
         {
             replicator.onAck(message, lives.hasItsLog(message.peerId));
+            final Lives.Peer peer = lives.of(message.peerId);
+            peer.acknowledgedIndex = Math.max(
+                peer.acknowledgedIndex, Math.min(message.matchIndex, state.commitIndex()));
         }
         else if (Message.Type.SNAPSHOT_STATUS == message.type)
         {

@@ -26,7 +26,8 @@ import org.agrona.collections.Int2ObjectHashMap;
  *   accepted;</li>
  *   <li>if both lives answer, two nodes <b>claim</b> one id. The later one is told, and stops.</li>
  * </ul>
- * If no member remembers a life, its loss cannot be detected.
+ * An image of a running member has had the known life. A leader recognizes it by a log that ends before what that life
+ * acknowledged. {@link Witnesses} keep a copy from voting while the members that could recognize it are down.
  * <p>
  * Messages from another cluster are dropped, and both sides report it once. Messages of an older version without lives,
  * whose life is 0, are accepted from the same cluster.
@@ -45,6 +46,12 @@ final class Lives
         /** The accepted life, 0 if there is none yet, and its number. */
         long life;
         long number;
+        /** Whether this directory knew that life before this node's start. */
+        boolean hasKeptRunning = true;
+        /** Highest committed entry that this life has acknowledged to this node as its leader. */
+        long acknowledgedIndex;
+        /** Whether this life began without entries that the one before had acknowledged. */
+        boolean isLogShort;
         /** Whether and when this node has heard it since its own start. */
         boolean isHeard;
         long heardNs;
@@ -78,6 +85,7 @@ final class Lives
         int maxCommandLength;
         int rulesVersion;
         boolean isDiskFull;
+        boolean isDiskSlow;
         String address = "";
         /** Identity of another cluster under this id, which was reported. */
         long foreignIdentity;
@@ -96,6 +104,8 @@ final class Lives
 
     private final RaftState state;
     private final Doubt doubt;
+    private final Witnesses witnesses;
+    private final DiskWatch disk;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final Introduction own = new Introduction();
     private long number;
@@ -108,10 +118,12 @@ final class Lives
     private long lengthIndex;
     private int agreedCommandLength;
 
-    Lives(final RaftState state, final Doubt doubt)
+    Lives(final RaftState state, final Doubt doubt, final Witnesses witnesses, final DiskWatch disk)
     {
         this.state = state;
         this.doubt = doubt;
+        this.witnesses = witnesses;
+        this.disk = disk;
     }
 
     /** Begins this life. It is durable before any message is sent. */
@@ -199,7 +211,7 @@ final class Lives
         return 0 == peer.life || (peer.isOtherSettled && !isPresent(peer));
     }
 
-    private void takeOver(final Peer peer)
+    private void takeOver(final Peer peer, final Introduction introduction)
     {
         state.memory.lifeOf(peer.id, peer.otherLife, peer.otherNumber);
         peer.life = peer.otherLife;
@@ -209,7 +221,12 @@ final class Lives
         peer.isClaimed = false;
         peer.isIntroduced = false;
         peer.foreignIdentity = 0;
-        // The peer accepts no message before it knows this node's life.
+        peer.hasKeptRunning = false;
+        // A member of an older version tells neither its term nor its log.
+        peer.isLogShort = introduction.term > 0 && introduction.lastIndex < peer.acknowledgedIndex;
+        peer.acknowledgedIndex = 0;
+        // The peer accepts no message before it knows this node's life, and it waits for this answer before it votes.
+        peer.isTold = false;
         introduceSoon(peer);
     }
 
@@ -235,7 +252,7 @@ final class Lives
                 introduceSoon(peer);
                 return null;
             }
-            takeOver(peer);
+            takeOver(peer, introduction);
         }
         peer.heardCount = Math.max(peer.heardCount, introduction.count);
         peer.isFirstAlive |= isAnswer(peer, introduction);
@@ -252,6 +269,7 @@ final class Lives
         peer.stateCapacity = introduction.stateCapacity;
         peer.rulesVersion = introduction.rulesVersion;
         peer.isDiskFull = introduction.isDiskFull;
+        peer.isDiskSlow = introduction.isDiskSlow;
         if (!introduction.isClaimed && !introduction.isAt(peer.address))
         {
             peer.address = introduction.addressText();
@@ -266,6 +284,10 @@ final class Lives
         if (0 != introduction.life && introduction.knownLife != state.config.incarnation)
         {
             introduceSoon(peer);
+        }
+        else
+        {
+            witnesses.onAnswer(fromId, introduction, peer.hasKeptRunning);
         }
         return peer;
     }
@@ -321,7 +343,14 @@ final class Lives
                 state.cluster.onClaimed(state.nodeId, state.config.addressText(), address);
             }
         }
-        else if (0 != known && known != state.config.incarnation && known != peer.settledLife)
+        else if (known == state.config.incarnation)
+        {
+            if (introduction.isLogShort && doubt.onShortLog())
+            {
+                state.cluster.onOlderCopy(peer.id);
+            }
+        }
+        else if (0 != known && known != peer.settledLife)
         {
             if (!isOnDirectory(known, introduction.knownLifeNumber) && doubt.onOlderCopy())
             {
@@ -420,6 +449,15 @@ final class Lives
         }
     }
 
+    /** Tells all peers of a change now. */
+    void introduceToAll()
+    {
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            introduce(state.membership.peer(i));
+        }
+    }
+
     /**
      * Sends an introduction.
      *
@@ -448,6 +486,12 @@ final class Lives
         own.maxCommandLength = state.config.maxCommandLength;
         own.rulesVersion = state.config.rulesVersion;
         own.isDiskFull = state.log.isFull();
+        own.isDiskSlow = disk.isSlow();
+        own.term = state.term();
+        own.lastIndex = state.log.lastIndex();
+        own.lastTerm = state.log.lastTerm();
+        own.isDoubtful = doubt.isDoubtful();
+        own.isLogShort = peer.isLogShort;
         own.isNew = 0 == state.log.lastIndex() && 0 == state.identity();
         own.isClaimed = peer.isClaimed;
         if (peer.isClaimed)

@@ -112,7 +112,10 @@ final class PeerMessages
     {
         if (Message.Type.READ_INDEX_REPLY == message.type)
         {
-            raft.reads.onReply(message);
+            if (raft.reads.onReply(message))
+            {
+                raft.witnesses.onLeaderConfirmed();
+            }
         }
         else if (raft.election.mayStand() && raft.doubt.mayStand())
         {
@@ -161,6 +164,11 @@ final class PeerMessages
     /** As {@link Raft#onIntroduction}. */
     boolean onIntroduction(final int fromId, final Introduction introduction)
     {
+        if (introduction.term > RaftConfig.MAX_TERM)
+        {
+            state.events.onRefused(fromId, "a term that cannot be");
+            return false;
+        }
         final Lives.Peer peer = raft.lives.onIntroduction(fromId, introduction);
         if (raft.doubt.isDoubtful() && !raft.doubt.isNew() && Role.FOLLOWER != state.role())
         {

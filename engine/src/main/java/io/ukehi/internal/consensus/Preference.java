@@ -3,7 +3,7 @@ package io.ukehi.internal.consensus;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Hands leadership to a voter of a higher priority when that one has all committed entries and room for more. Among
+ * Hands leadership to a voter of a higher priority when that one has all committed entries and a sound disk. Among
  * equal priorities the voter comes first whose {@link RaftConfig#turn turn} it is. This class tries it only from time
  * to time, because commands wait during a transfer, also during one that fails.
  */
@@ -65,7 +65,7 @@ final class Preference
             final int id = state.membership.peer(i);
             final Replicator replicator = leadership.replicator(id);
             final boolean isFit = state.membership.isVoter(i) && replicator.matchIndex() >= state.commitIndex() &&
-                leadership.handover.hasRoom(replicator);
+                leadership.handover.isFit(replicator);
             final long rank = rank(priorities.get(id), inTurn == id);
             if (isFit && rank > highest)
             {

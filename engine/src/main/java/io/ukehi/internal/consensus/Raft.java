@@ -43,6 +43,8 @@ public final class Raft implements PeerHandler
     final ReadIndex reads;
     private final FencingTokenState tokens;
     final Doubt doubt;
+    final Witnesses witnesses;
+    private final DiskWatch disk;
     final Lives lives;
     final Bootstrap bootstrap;
     final Repair repair;
@@ -65,12 +67,14 @@ public final class Raft implements PeerHandler
         this.tokens = tokens;
         tokens.observe(log.lastToken());
         this.state = new RaftState(config, log, hardState, sender, listener, events);
-        this.doubt = new Doubt(state, doubts);
-        this.lives = new Lives(state, doubt);
+        this.witnesses = new Witnesses(state);
+        this.disk = new DiskWatch(state);
+        this.doubt = new Doubt(state, doubts, witnesses);
+        this.lives = new Lives(state, doubt, witnesses, disk);
         this.bootstrap = new Bootstrap(state, lives);
         doubt.bootstrap(bootstrap);
         this.repair = new Repair(state);
-        this.leadership = new Leadership(state, tokens, doubt, lives, bootstrap);
+        this.leadership = new Leadership(state, tokens, doubt, lives, bootstrap, disk);
         this.reads = new ReadIndex(state, leadership, listener);
         leadership.reads(reads.rounds);
         state.reads = reads;
@@ -90,7 +94,7 @@ public final class Raft implements PeerHandler
         lives.begin();
     }
 
-    /** Begins a cycle: monotonic time, and for {@link ClusterClock} alone the time since the epoch, in nanoseconds. */
+    /** Begins a cycle: monotonic time, and the time since the epoch, in nanoseconds. */
     public void onCycle(final long nowNs, final long epochNs)
     {
         state.time(nowNs, epochNs);
@@ -111,6 +115,15 @@ public final class Raft implements PeerHandler
         {
             election.standSoon();
         }
+        if (witnesses.isWaiting())
+        {
+            askWitnesses();
+        }
+        if (disk.doWork())
+        {
+            // The next leader must know it before it looks for a preferred member.
+            lives.introduceToAll();
+        }
         if (Role.LEADER != state.role())
         {
             return election.doTimers();
@@ -122,6 +135,28 @@ public final class Raft implements PeerHandler
             return 1;
         }
         return dueNs == leadership.dueNs() ? 0 : 1;
+    }
+
+    private void askWitnesses()
+    {
+        if (!witnesses.isTermKnown() && witnesses.term() > state.term())
+        {
+            election.follow(witnesses.term(), RaftListener.NO_LEADER);
+        }
+        witnesses.doWork();
+        if (!witnesses.isTermKnown() && !reads.isAsking())
+        {
+            reads.ask();
+        }
+    }
+
+    /**
+     * Time since a monotonic time, up to this cycle; {@link Long#MAX_VALUE} if the wall clock has jumped forward since.
+     * The monotonic clock stands still while a machine is suspended, and only such a jump shows that.
+     */
+    public long ageNs(final long sinceNs)
+    {
+        return state.ageNs(sinceNs);
     }
 
     /** The clock that elections go by. It has to know why a cycle began late. */
@@ -450,7 +485,13 @@ public final class Raft implements PeerHandler
      */
     public long doubtfulTo()
     {
-        return doubt.doubtfulTo();
+        return witnesses.isReported() ? Long.MAX_VALUE : doubt.doubtfulTo();
+    }
+
+    /** Whether this node has yet to learn that its directory is no older copy: see {@link Witnesses}. */
+    public boolean isAwaitingWitnesses()
+    {
+        return witnesses.isWaiting();
     }
 
     /** Elections this node has stood in, pre-votes not counted. */

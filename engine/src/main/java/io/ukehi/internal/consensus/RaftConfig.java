@@ -36,6 +36,8 @@ public final class RaftConfig
     long slowDiskThresholdNs;
     long slowDiskTimeoutNs = 5_000_000_000L;
     long bootstrapTimeoutNs;
+    long witnessTimeoutNs;
+    boolean isWitnessRequired;
     long newIdentity;
     long introductionIntervalNs = 1_000_000_000L;
     UnsafeBuffer address = new UnsafeBuffer(new byte[0]);
@@ -101,6 +103,19 @@ public final class RaftConfig
     public RaftConfig bootstrapTimeoutNs(final long timeoutNs)
     {
         bootstrapTimeoutNs = timeoutNs;
+        return this;
+    }
+
+    /**
+     * How a node that starts waits for silent voters: see {@link Witnesses}.
+     *
+     * @param timeoutNs  0, the default, if it waits only when its directory is known to be a copy.
+     * @param isRequired whether it always waits without a limit.
+     */
+    public RaftConfig witnesses(final long timeoutNs, final boolean isRequired)
+    {
+        witnessTimeoutNs = timeoutNs;
+        isWitnessRequired = isRequired;
         return this;
     }
 

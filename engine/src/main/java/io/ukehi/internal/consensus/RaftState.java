@@ -56,6 +56,9 @@ final class RaftState
     final RaftEvents events;
     private long nowNs;
     private long epochNs;
+    /** When the wall clock last jumped forward, by the monotonic clock. */
+    private long jumpNs;
+    private boolean hasJumped;
     private long term;
     private int votedFor;
     private Role role = Role.FOLLOWER;
@@ -192,6 +195,11 @@ final class RaftState
 
     void time(final long newNowNs, final long newEpochNs)
     {
+        if (newEpochNs - epochNs - (newNowNs - nowNs) > config.readLeaseMarginNs() / 2)
+        {
+            hasJumped = true;
+            jumpNs = newNowNs;
+        }
         nowNs = newNowNs;
         epochNs = newEpochNs;
         listening.onCycle(newNowNs);
@@ -202,6 +210,12 @@ final class RaftState
     long nowNs()
     {
         return nowNs;
+    }
+
+    /** As {@link Raft#ageNs}. */
+    long ageNs(final long sinceNs)
+    {
+        return hasJumped && sinceNs - jumpNs < 0 ? Long.MAX_VALUE : nowNs - sinceNs;
     }
 
     long epochNs()
@@ -227,6 +241,11 @@ final class RaftState
     int leaderId()
     {
         return leaderId;
+    }
+
+    boolean hasLeader()
+    {
+        return RaftListener.NO_LEADER != leaderId;
     }
 
     long commitIndex()

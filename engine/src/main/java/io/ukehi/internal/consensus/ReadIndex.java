@@ -53,6 +53,12 @@ final class ReadIndex implements ReadRounds.Listener
         return lastTicket;
     }
 
+    /** Whether a ticket is open. */
+    boolean isAsking()
+    {
+        return settledTicket < lastTicket;
+    }
+
     /** A follower's questions. Work done. */
     int doWork()
     {
@@ -83,16 +89,17 @@ final class ReadIndex implements ReadRounds.Listener
         return isSent ? 1 : 0;
     }
 
-    /** The leader answers; the term is this node's, and the sender its leader. */
-    void onReply(final Message reply)
+    /** The leader answers; the term is this node's, and the sender its leader. Returns false if it is late. */
+    boolean onReply(final Message reply)
     {
         if (NONE == requestId || reply.requestId != requestId || reply.incarnation != state.config.incarnation)
         {
             CoverageMark.READ_INDEX_REPLY_LATE.hit();
-            return;
+            return false;
         }
         requestId = NONE;
         onConfirmed(requestTicket, reply.index, requestNs);
+        return true;
     }
 
     @Override

@@ -222,7 +222,7 @@ final class ReadRounds
         }
         final long round = leadership.answeredRound();
         final boolean isRemembered = round > 0 && round > leadership.heartbeatRound - REMEMBERED;
-        if (!isRemembered || state.nowNs() - sentNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs())
+        if (!isRemembered || state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs())
         {
             CoverageMark.READ_LEASE_OVER.hit();
             return -1;

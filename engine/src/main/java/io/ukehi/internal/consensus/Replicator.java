@@ -51,6 +51,8 @@ final class Replicator
     private long acceptedSequence;
     /** Highest heartbeat round that the peer has answered. */
     long heartbeatSequence;
+    /** Highest one that it has answered without doubt. A peer in doubt may have forgotten a later leader. */
+    long confirmedRound;
     private long inflightHead;
     private long inflightTail;
     private long inflightBytes;
@@ -83,6 +85,7 @@ final class Replicator
         sequence = 0;
         acceptedSequence = 0;
         heartbeatSequence = 0;
+        confirmedRound = 0;
         incarnation = NONE;
         lossesInRow = 0;
         isBehindLog = false;
@@ -254,7 +257,11 @@ final class Replicator
             state.events.onRefused(peerId, "an acknowledgement of what was never sent");
             return;
         }
-        isVouching |= index > Doubt.NOTHING;
+        if (index > Doubt.NOTHING)
+        {
+            isVouching = true;
+            confirmedRound = Math.max(confirmedRound, ack.heartbeatSequence);
+        }
         if (index > matchIndex || acceptedTo > acceptedSequence)
         {
             lossesInRow = 0;

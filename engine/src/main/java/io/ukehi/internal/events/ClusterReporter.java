@@ -2,6 +2,7 @@ package io.ukehi.internal.events;
 
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,6 +42,18 @@ public final class ClusterReporter implements ClusterListener
     {
         return ClusterMemory.WITHOUT_IDENTITY == identity || 0 == identity ?
             "a cluster" : String.format("cluster %016x", identity);
+    }
+
+    /** The settings name this member alone, which is dangerous if its cluster has other members by now. */
+    public void onLoneSettings(final Configuration members)
+    {
+        if (members.members().length > 1 && members.isMember(memberId))
+        {
+            report.accept("the settings of member " + memberId + " name only itself, but its cluster has grown. On " +
+                "an empty disk it could begin a second cluster. Write into its settings: ukehi.members=" +
+                Arrays.stream(members.members()).mapToObj(id -> id + "=" + members.endpoint(id))
+                .collect(Collectors.joining(",")));
+        }
     }
 
     @Override
@@ -90,6 +103,17 @@ public final class ClusterReporter implements ClusterListener
         report.accept("the data directory of member " + memberId + " is an older copy of itself: member " + fromId +
             " has seen a newer one. Acknowledged entries may be missing here, so the member does not vote or count " +
             "in a majority until a leader has sent them");
+    }
+
+    @Override
+    public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    {
+        report.accept("member " + memberId + " does not vote yet: it waits for " +
+            (0 == ids.length ? "a leader" : members(ids)) + ", which may have entries that it has acknowledged and " +
+            "lost. " + (timeoutNs > 0 ? "Without an answer it trusts its data directory " +
+            TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s after its start (ukehi.witness.timeout)" :
+            "Its data directory is new or a copy, or ukehi.witness.required is set. Start all members. If that is " +
+            "impossible, remove that setting and see \"ukehi recover-quorum\""));
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.inspection.WalReader;
 import io.ukehi.internal.inspection.WalReport;
+import io.ukehi.internal.records.ClusterFile;
 import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.repair.QuorumRecovery;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,7 +45,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             {
                 return goOnAlone(storage, report);
             }
-            if (0 == report.doubt().doubtfulTo())
+            if (0 == report.doubt().doubtfulTo() && !isCopy(storage))
             {
                 member.output().print(
                     member.directory() + ": the member is not in doubt; nothing to do", "isChanged", false);
@@ -54,12 +56,27 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             {
                 return 1;
             }
-            try (DoubtFile doubt = DoubtFile.open(storage))
+            try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
             {
+                cluster.onOrigin(Origin.of(member.directory()));
+                cluster.isCopy(false);
                 doubt.clear();
             }
             member.output().print("the member votes and counts again from its next start", "isChanged", true);
             return 0;
+        }
+    }
+
+    private boolean isCopy(final FileStorage storage)
+    {
+        if (!storage.exists(ClusterFile.FILE_NAME))
+        {
+            return false;
+        }
+        try (ClusterFile cluster = ClusterFile.open(storage))
+        {
+            cluster.onOrigin(Origin.of(member.directory()));
+            return cluster.isCopy();
         }
     }
 
@@ -89,11 +106,13 @@ public final class RecoverQuorumCommand implements Callable<Integer>
     {
         WalText.state(report, System.out);
         WalText.faults(report, System.out);
-        final boolean isUnbounded = DoubtFile.UNBOUNDED == report.doubt().doubtfulTo();
+        final long doubtfulTo = report.doubt().doubtfulTo();
+        // A copy that waits for witnesses has no record of a doubt.
+        final boolean isUnbounded = DoubtFile.UNBOUNDED == doubtfulTo || 0 == doubtfulTo;
         System.out.println();
         System.out.println("This member may have acknowledged entries " +
             (isUnbounded ? "behind " + report.lastIndex() + ", nobody knows how many," :
-            "from " + (report.lastIndex() + 1) + " to " + report.doubt().doubtfulTo()) +
+            "from " + (report.lastIndex() + 1) + " to " + doubtfulTo) +
             " that it does not have. If no remaining member has them, they are lost, although clients were told that " +
             "they are durable.");
         System.out.println("Start all other members first: if a majority is not in doubt, this member repairs " +

@@ -56,12 +56,22 @@ public interface ClusterListener
     }
 
     /**
-     * This member's data directory is an older copy of itself: a peer knows a later run on it. Entries that it has
-     * acknowledged since may be missing, so it neither votes nor counts until it has caught up.
+     * This member's data directory is an older copy of itself: a peer knows a later state of it. Entries that it
+     * has acknowledged since may be missing, so it neither votes nor counts until it has caught up.
      *
      * @param fromId the peer.
      */
     default void onOlderCopy(final int fromId)
+    {
+    }
+
+    /**
+     * This member has started, and does not vote before others have shown that its directory is no older copy.
+     *
+     * @param ids       voters that are silent, or have entries that this member still needs.
+     * @param timeoutNs time from its start until it votes all the same; 0 if it never does.
+     */
+    default void onWitnessesAwaited(final int[] ids, final long timeoutNs)
     {
     }
 

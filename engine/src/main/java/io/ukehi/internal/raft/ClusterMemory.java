@@ -72,4 +72,15 @@ public interface ClusterMemory
     default void lifeOf(final int memberId, final long life, final long number)
     {
     }
+
+    /** Whether the directory is known to be a copy, and the other members have not yet shown that nothing is lost. */
+    default boolean isCopy()
+    {
+        return false;
+    }
+
+    /** Sets or removes that mark. */
+    default void isCopy(final boolean isCopy)
+    {
+    }
 }

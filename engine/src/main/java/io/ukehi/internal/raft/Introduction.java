@@ -54,6 +54,16 @@ public final class Introduction
     public boolean isNew;
     /** Whether the sender's disk has no room for more entries. */
     public boolean isDiskFull;
+    /** Whether the sender's disk has been slow for so long that it should not lead. */
+    public boolean isDiskSlow;
+    /** The sender's term, and the last entry of its log. All are 0 if it is of a version that does not say. */
+    public long term;
+    public long lastIndex;
+    public long lastTerm;
+    /** Whether the sender may have lost entries. */
+    public boolean isDoubtful;
+    /** Whether {@link #knownLife} began without committed entries that the life before had acknowledged. */
+    public boolean isLogShort;
     /** Whether two nodes use the receiver's member id. Then the address is that of the other one. */
     public boolean isClaimed;
     /** The sender's address: {@code HOST:PORT} in ASCII, not checked. */

@@ -22,6 +22,9 @@ import org.agrona.MutableDirectBuffer;
  * sound copy, remembers nothing. The other members then treat it as an older copy of itself: its member votes again
  * once it has caught up.
  * <p>
+ * The entry of member -1 describes the directory's files: its life is their <b>origin</b> ({@link #onOrigin}), and its
+ * number is 1 while they are {@link #isCopy() a copy}. Versions up to df1db305 neither write nor read that entry.
+ * <p>
  * Duty-cycle thread.
  */
 public final class ClusterFile implements ClusterMemory, AutoCloseable
@@ -38,6 +41,7 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     private static final int NUMBER_OFFSET = Integer.BYTES;
     private static final int LIFE_OFFSET = NUMBER_OFFSET + Integer.BYTES;
     private static final int MEMBER_LENGTH = LIFE_OFFSET + Long.BYTES;
+    private static final int FILES = -1;
     private static final int MEMBER_LIMIT = 16;
     private static final int OWN_OFFSET = MEMBERS_OFFSET + MEMBER_LIMIT * MEMBER_LENGTH;
     private static final int OWN_LIMIT = (StorageFile.SECTOR_LENGTH - OWN_OFFSET) / Long.BYTES;
@@ -141,7 +145,7 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
         return offset < 0 ? 0 : file.record.getInt(offset + NUMBER_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** If there is no room, the oldest entry is forgotten. */
+    /** If there is no room, the oldest member is forgotten. */
     @Override
     public void lifeOf(final int memberId, final long life, final long number)
     {
@@ -153,16 +157,45 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
         }
         if (offset < 0)
         {
-            final int restLength = (MEMBER_LIMIT - 1) * MEMBER_LENGTH;
-            final byte[] rest = new byte[restLength];
-            record.getBytes(MEMBERS_OFFSET + MEMBER_LENGTH, rest);
-            record.putBytes(MEMBERS_OFFSET, rest);
-            offset = MEMBERS_OFFSET + restLength;
+            final int oldest = MEMBERS_OFFSET == find(FILES) ? MEMBERS_OFFSET + MEMBER_LENGTH : MEMBERS_OFFSET;
+            offset = OWN_OFFSET - MEMBER_LENGTH;
+            final byte[] rest = new byte[offset - oldest];
+            record.getBytes(oldest + MEMBER_LENGTH, rest);
+            record.putBytes(oldest, rest);
         }
         record.putInt(offset, memberId, LITTLE_ENDIAN);
         record.putLong(offset + LIFE_OFFSET, life, LITTLE_ENDIAN);
         record.putInt(offset + NUMBER_OFFSET, (int)number, LITTLE_ENDIAN);
         file.store();
+    }
+
+    /**
+     * Marks the directory as a copy if its files are others than at the last start.
+     *
+     * @param origin tells the files from every copy of them; 0 if the file system does not say.
+     */
+    public void onOrigin(final long origin)
+    {
+        final long before = lifeOf(FILES);
+        if (0 != origin && origin != before)
+        {
+            lifeOf(FILES, origin, 0 != before || isCopy() ? 1 : 0);
+        }
+    }
+
+    @Override
+    public boolean isCopy()
+    {
+        return 0 != lifeNumberOf(FILES);
+    }
+
+    @Override
+    public void isCopy(final boolean isCopy)
+    {
+        if (isCopy != isCopy())
+        {
+            lifeOf(FILES, lifeOf(FILES), isCopy ? 1 : 0);
+        }
     }
 
     private int find(final int memberId)

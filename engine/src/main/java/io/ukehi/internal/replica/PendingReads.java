@@ -70,11 +70,12 @@ final class PendingReads
     private long verdictTail;
     /** Whether the next query waits for a later verdict. */
     private boolean isBeyond;
-    private long nowNs;
     /** Position up to which queries had arrived before this cycle read its time. */
     private long arrivedBefore;
     private long freshNs;
     private boolean isFreshKnown;
+    /** As {@link Replica#confirmedTicket()}. */
+    long confirmedTicket;
 
     /**
      * @param raft        tells what is committed.
@@ -171,9 +172,8 @@ final class PendingReads
     }
 
     /** A cycle begins, and its time has just been read. */
-    void onCycle(final long newNowNs)
+    void onCycle()
     {
-        nowNs = newNowNs;
         arrivedBefore = arrived.producerPosition();
     }
 
@@ -222,6 +222,7 @@ final class PendingReads
             if (!isLost)
             {
                 onFresh(verdictSinceNs[slot]);
+                confirmedTicket = verdictTickets[slot];
             }
             isBeyond = false;
             while (!isBeyond && waiting.consumerPosition() < waiting.producerPosition() && workCount < limit)
@@ -322,7 +323,7 @@ final class PendingReads
             return true;
         }
         return Consistency.STALE == consistency &&
-            (Long.MAX_VALUE == maxLagNs || (isFreshKnown && nowNs - freshNs <= maxLagNs));
+            (Long.MAX_VALUE == maxLagNs || (isFreshKnown && raft.ageNs(freshNs) <= maxLagNs));
     }
 
     private void answer(

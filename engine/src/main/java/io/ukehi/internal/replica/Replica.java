@@ -160,7 +160,7 @@ public final class Replica
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
-            reads.onCycle(nowNs);
+            reads.onCycle();
         }
     }
 
@@ -494,5 +494,11 @@ public final class Replica
         {
             reads.onLost(ticket);
         }
+    }
+
+    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was drawn. */
+    public long confirmedTicket()
+    {
+        return reads.confirmedTicket;
     }
 }

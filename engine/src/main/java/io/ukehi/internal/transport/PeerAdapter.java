@@ -220,12 +220,13 @@ public final class PeerAdapter implements FragmentHandler
     private static int blockLength(final int templateId, final int version)
     {
         final int newestLength = blockLength(templateId);
-        if (MIN_VERSION != version || Envelope.UNKNOWN == newestLength)
+        if (IntroductionDecoder.TEMPLATE_ID == templateId && version < IntroductionDecoder.termSinceVersion())
         {
-            return newestLength;
+            return MIN_VERSION == version ?
+                IntroductionDecoder.lifeNumberEncodingOffset() : IntroductionDecoder.termEncodingOffset();
         }
-        return IntroductionDecoder.TEMPLATE_ID == templateId ?
-            IntroductionDecoder.lifeNumberEncodingOffset() : newestLength - SPEAKER_LENGTH;
+        return MIN_VERSION != version || Envelope.UNKNOWN == newestLength ?
+            newestLength : newestLength - SPEAKER_LENGTH;
     }
 
     private static int blockLength(final int templateId)
@@ -474,5 +475,12 @@ public final class PeerAdapter implements FragmentHandler
         said.isDiskFull = hasLife && Flag.YES.value() == introduction.isDiskFullRaw();
         said.isNew = hasLife && Flag.YES.value() == introduction.isNewRaw();
         said.isClaimed = hasLife && Flag.YES.value() == introduction.isClaimedRaw();
+        final boolean hasLog = envelope.version() >= IntroductionDecoder.termSinceVersion();
+        said.term = hasLog ? introduction.term() : 0;
+        said.lastIndex = hasLog ? introduction.lastLogIndex() : 0;
+        said.lastTerm = hasLog ? introduction.lastLogTerm() : 0;
+        said.isDoubtful = hasLog && Flag.YES.value() == introduction.isDoubtfulRaw();
+        said.isLogShort = hasLog && Flag.YES.value() == introduction.isLogShortRaw();
+        said.isDiskSlow = hasLog && Flag.YES.value() == introduction.isDiskSlowRaw();
     }
 }

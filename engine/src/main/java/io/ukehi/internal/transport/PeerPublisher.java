@@ -27,7 +27,6 @@ import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerSender;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -100,7 +99,7 @@ public final class PeerPublisher implements PeerSender
         };
         final int blockLength = encode(message);
         final long beginNs = Stage.nowNs();
-        final int length = seal(blockLength, null, 0, 0);
+        final int length = seal(blockLength);
         final boolean isSent = link.offer(
             message.peerId, lane, buffer, 0, length, 0 == message.length ? null : message.body, message.offset,
             message.length);
@@ -231,18 +230,27 @@ public final class PeerPublisher implements PeerSender
             .rulesVersion(of.rulesVersion)
             .isDiskFull(flag(of.isDiskFull))
             .isNew(flag(of.isNew))
-            .isClaimed(flag(of.isClaimed));
-        final int length = seal(IntroductionEncoder.BLOCK_LENGTH, of.address, 0, addressLength);
+            .isClaimed(flag(of.isClaimed))
+            .identity(identity)
+            .life(life)
+            .term(of.term)
+            .lastLogIndex(of.lastIndex)
+            .lastLogTerm(of.lastTerm)
+            .isDoubtful(flag(of.isDoubtful))
+            .isLogShort(flag(of.isLogShort))
+            .isDiskSlow(flag(of.isDiskSlow));
+        final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
+        seal.seal(buffer, 0, length, of.address, 0, addressLength);
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);
     }
 
-    /** Completes and seals a message with its block and any data after it. Returns the length of header and block. */
-    private int seal(final int blockLength, final DirectBuffer rest, final int restOffset, final int restLength)
+    /** Completes and seals the header and block of a message. Returns their length. */
+    private int seal(final int blockLength)
     {
         final int length = HEADER_LENGTH + blockLength;
         buffer.putLong(length - SPEAKER_LENGTH, identity, MessageHeaderEncoder.BYTE_ORDER);
         buffer.putLong(length - LIFE_LENGTH, life, MessageHeaderEncoder.BYTE_ORDER);
-        seal.seal(buffer, 0, length, rest, restOffset, restLength);
+        seal.seal(buffer, 0, length, null, 0, 0);
         return length;
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest
 {
@@ -95,6 +97,18 @@ class ClusterClockTest
         clock.onTold(TERM, NOON + 9 * HOUR, false);
         clock.onCycle(2 * SECOND, false, TERM, NOON);
         assertEquals(NOON + HOUR + SECOND, clock.stamp(TERM, NOON + HOUR + SECOND, NOON));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {TERM, TERM - 1})
+    void shouldNotFallBackToTheTimeOfAMissedEntry(final long termBefore)
+    {
+        clock.onTold(TERM, NOON + HOUR, false);
+        clock.onCycle(0, false, termBefore, NOON - HOUR);
+        clock.onCycle(MS, true, termBefore, NOON - HOUR);
+        clock.onCycle(2 * MS, true, TERM, NOON);
+        clock.onCycle(3 * MS, false, TERM, NOON);
+        assertEquals(NOON + HOUR + 3 * MS, clock.stamp(TERM + 1, NOON + HOUR + 3 * MS, NOON));
     }
 
     /** What the log took no more was stamped for nothing; the time that had elapsed counts all the same. */

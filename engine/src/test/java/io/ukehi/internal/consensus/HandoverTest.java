@@ -169,6 +169,33 @@ class HandoverTest
         assertEquals(Role.LEADER, solo.raft.role());
     }
 
+    @Test
+    void shouldNotChooseASilentVoterAsSuccessor()
+    {
+        final SoloRaft solo = caughtUp();
+        solo.pass(2 * SoloRaft.HEARTBEAT_NS);
+        solo.accept(3, 1, 2, 1, 1);
+
+        assertTrue(solo.raft.transferLeadership());
+        assertEquals(3, solo.cycle().sender.last(PeerMessage.TimeoutNow.class).to());
+    }
+
+    @Test
+    void shouldPreferAMemberOnlyWhenItsDiskIsNoLongerSlow()
+    {
+        final SoloRaft solo = caughtUp();
+        final Introduction said = solo.introductionOf(2, 1);
+        said.priority = 1;
+        for (int round = 1; round <= 40; round++)
+        {
+            said.isDiskSlow = round <= 30;
+            solo.raft.onIntroduction(2, said);
+            solo.pass(SoloRaft.HEARTBEAT_NS).accept(2, 1, round, 1, 1);
+            assertFalse(said.isDiskSlow && solo.raft.isTransferring());
+        }
+        assertFalse(solo.sender.sent(PeerMessage.TimeoutNow.class, 2).isEmpty());
+    }
+
     /** A leader whose peers have all that it has; nothing is out. */
     private static SoloRaft caughtUp()
     {

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.HardStateStore;
+import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
@@ -370,5 +372,30 @@ class ReadIndexTest
         solo.pass(MS);
         solo.raft.step(voteRequest(3, VoteKind.VOTE, 2, 5, 1));
         assertTrue(solo.sender.last(PeerMessage.VoteReply.class).granted());
+    }
+
+    @Test
+    void shouldNotLetAMemberInDoubtConfirmARound()
+    {
+        leading();
+        solo.raft.askReadIndex();
+        solo.cycle();
+        solo.accept(3, 0, lastRound(3), 1, Doubt.NOTHING);
+        solo.raft.step(Messages.ack(3, AckKind.REJECTED, solo.raft.term(), 1, lastRound(3), 1, 0, 0, 1, -1));
+        solo.cycle();
+        assertEquals(List.of(), solo.readIndexes);
+    }
+
+    @Test
+    void shouldHaveNoLeaseWhenTheWallClockShowsASuspension()
+    {
+        solo.config.readLease(true);
+        leading();
+        solo.epochNs += SoloRaft.TIMEOUT_MIN_NS;
+        solo.pass(MS);
+        assertEquals(-1, solo.raft.leaseReadIndex());
+        solo.pass(SoloRaft.HEARTBEAT_NS);
+        answerRounds(2);
+        assertEquals(1, solo.raft.leaseReadIndex());
     }
 }

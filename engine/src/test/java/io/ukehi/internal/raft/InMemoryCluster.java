@@ -11,6 +11,7 @@ public final class InMemoryCluster implements ClusterMemory
     private long identity;
     private long foundIdentity;
     private long lifeNumber;
+    private boolean isCopy;
 
     /** As an older copy of the directory has it. */
     public InMemoryCluster copy()
@@ -21,6 +22,7 @@ public final class InMemoryCluster implements ClusterMemory
         copy.identity = identity;
         copy.foundIdentity = foundIdentity;
         copy.lifeNumber = lifeNumber;
+        copy.isCopy = isCopy;
         return copy;
     }
 
@@ -84,5 +86,17 @@ public final class InMemoryCluster implements ClusterMemory
     public void lifeOf(final int memberId, final long life, final long number)
     {
         lives.put(memberId, new long[]{life, number});
+    }
+
+    @Override
+    public boolean isCopy()
+    {
+        return isCopy;
+    }
+
+    @Override
+    public void isCopy(final boolean value)
+    {
+        isCopy = value;
     }
 }

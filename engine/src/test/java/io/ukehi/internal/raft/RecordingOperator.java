@@ -62,4 +62,10 @@ public final class RecordingOperator implements ClusterListener
     {
         heard.add("room for " + capacity + " of " + stateLimit);
     }
+
+    @Override
+    public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    {
+        heard.add("witnesses " + Arrays.toString(ids) + " for " + timeoutNs);
+    }
 }

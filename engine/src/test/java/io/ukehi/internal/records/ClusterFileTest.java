@@ -1,6 +1,8 @@
 package io.ukehi.internal.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.sim.SimDisk;
 import org.junit.jupiter.api.Test;
@@ -72,5 +74,24 @@ class ClusterFileTest
         disk.randomizeSector(ClusterFile.FILE_NAME, 0, new java.util.Random(2));
         disk.randomizeSector(ClusterFile.FILE_NAME, 1, new java.util.Random(2));
         assertEquals(0, reopen().identity());
+    }
+
+    @Test
+    void shouldStayACopyUntilItIsToldOtherwise()
+    {
+        ClusterFile.open(disk).onOrigin(5);
+        reopen().onOrigin(5);
+        assertFalse(reopen().isCopy());
+        reopen().onOrigin(6);
+        final ClusterFile file = reopen();
+        file.onOrigin(6);
+        for (int id = 1; id <= 40; id++)
+        {
+            file.lifeOf(id, id, 1);
+        }
+        assertTrue(reopen().isCopy());
+        reopen().isCopy(false);
+        reopen().onOrigin(6);
+        assertFalse(reopen().isCopy());
     }
 }

@@ -6,7 +6,9 @@ import static io.ukehi.internal.transport.PeerMessageSamples.GROUP_ID;
 import static io.ukehi.internal.transport.PeerMessageSamples.TEMPLATES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ukehi.codecs.peer.IntroductionDecoder;
 import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.raft.Introduction;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -41,7 +43,7 @@ class PeerVersionsTest extends PeerMessageTest
             final int template = TEMPLATES[i % TEMPLATES.length];
             final String expected = PeerMessageSamples.sendRandom(publisher, template, random);
             final byte[] later = withLongerBlock(link.message, 1 + random.nextInt(40));
-            patchShort(later, VERSION_OFFSET, 3 + random.nextInt(253));
+            patchShort(later, VERSION_OFFSET, 4 + random.nextInt(252));
             handler.lines.clear();
             adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
             assertEquals(List.of(expected), handler.lines);
@@ -66,6 +68,36 @@ class PeerVersionsTest extends PeerMessageTest
             assertEquals("0 0", handler.speaker);
         }
         assertEquals(0, drops.total());
+    }
+
+    @Test
+    void shouldReadIntroductionsWithAndWithoutTheLogOfTheirSender()
+    {
+        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
+        final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link);
+        publisher.speakAs(7, 8);
+        final Introduction own = new Introduction();
+        own.logId = 1;
+        own.term = 5;
+        own.lastIndex = 6;
+        own.lastTerm = 4;
+        own.isDoubtful = true;
+        own.isLogShort = true;
+        own.isDiskSlow = true;
+        own.address.wrap(new byte[]{'a'});
+        publisher.sendIntroduction(PeerMessageSamples.TO_ID, own);
+        final int blockLength = IntroductionDecoder.termEncodingOffset();
+        final byte[] second = Arrays.copyOf(link.message, HEADER_LENGTH + blockLength + 1);
+        second[second.length - 1] = 'a';
+        patchShort(patchShort(second, 0, blockLength), VERSION_OFFSET, 2);
+        adapter.introductions((fromId, said) -> handler.lines.add(List.of(said.identity, said.life, said.term,
+            said.lastIndex, said.lastTerm, said.isDoubtful, said.isLogShort, said.isDiskSlow) + said.addressText()));
+
+        adapter.onMessage(new UnsafeBuffer(link.message), 0, link.message.length);
+        adapter.onMessage(new UnsafeBuffer(second), 0, second.length);
+
+        assertEquals(
+            List.of("[7, 8, 5, 6, 4, true, true, true]a", "[7, 8, 0, 0, 0, false, false, false]a"), handler.lines);
     }
 
     private static byte[] asFirstVersion(final byte[] message)
@@ -101,7 +133,7 @@ class PeerVersionsTest extends PeerMessageTest
     void shouldReadLaterVersionsWhoseBlockHasDataBehindIt()
     {
         final byte[] later = Arrays.copyOf(message(5), 8 + 64 + 20);
-        patchShort(later, VERSION_OFFSET, 3);
+        patchShort(later, VERSION_OFFSET, 4);
         adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
         assertEquals(1, handler.lines.size());
     }
@@ -115,7 +147,7 @@ class PeerVersionsTest extends PeerMessageTest
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0x100));
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0xFFFF));
 
-            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, 3);
+            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, 4);
             expectDrop(DropReason.MALFORMED, patchShort(shorter, 0, shortAt(shorter, 0) - 1));
         }
     }

@@ -1,0 +1,237 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.raft.HardStateStore;
+import io.ukehi.internal.raft.Introduction;
+import java.util.stream.IntStream;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * Asks the other voters after a start, because the data directory may be an older copy. A copy has forgotten terms,
+ * votes and acknowledged entries. But each majority that counted this node had another voter in it, a <b>witness</b>.
+ * <ol>
+ *   <li>The node neither votes nor acknowledges until it <b>knows the term</b>. For that, all other voters must answer,
+ *   or a leader that a majority without this node confirms. One leader's word is not enough: it may have been suspended
+ *   and replaced. The node then moves to the highest term, and gives no new vote in it.</li>
+ *   <li>Then it votes only for logs that are as up to date as those of all witnesses (Raft section 5.4.1). Such a log
+ *   has every entry that was committed with this node's help.</li>
+ *   <li>The wait ends when its own durable log is such a log.</li>
+ * </ol>
+ * If a witness is silent, no rule can tell an older copy from a member that was only restarted. A cluster must survive
+ * the loss of a minority, so the node then trusts its directory: at once if the rest of a majority has been running
+ * since the directory last heard it, otherwise after a timeout. It never does so if witnesses are <b>required</b>: by a
+ * setting, or because the directory is known to be a copy, or is new in a cluster that has begun.
+ */
+final class Witnesses
+{
+    /** The operator hears of a wait after this many intervals between introductions. Every start has a shorter one. */
+    private static final int QUIET_INTERVALS = 5;
+
+    /** What a member has said since it knows this node's present life. */
+    private static final class Answer
+    {
+        long term;
+        /** Whether it has answered without doubt of its own. Only then its last entry counts. */
+        boolean isSure;
+        long lastTerm;
+        long lastIndex;
+        boolean hasKeptRunning;
+
+        boolean isCoveredBy(final long otherTerm, final long otherIndex)
+        {
+            return otherTerm > lastTerm || (otherTerm == lastTerm && otherIndex >= lastIndex);
+        }
+    }
+
+    private final RaftState state;
+    private final Int2ObjectHashMap<Answer> answers = new Int2ObjectHashMap<>();
+    private boolean isWaiting;
+    private boolean isRequired;
+    private boolean isTermKnown = true;
+    private boolean isLeaderConfirmed;
+    private boolean isReported;
+    private long sinceNs;
+
+    Witnesses(final RaftState state)
+    {
+        this.state = state;
+    }
+
+    /** The node starts on a directory that is not new. */
+    void start()
+    {
+        isRequired = state.config.isWitnessRequired || state.memory.isCopy();
+        if (isRequired || state.config.witnessTimeoutNs > 0)
+        {
+            begin();
+        }
+    }
+
+    /** The directory may have lost terms and votes. The node waits for witnesses without a limit. */
+    void require()
+    {
+        isRequired = true;
+        begin();
+    }
+
+    private void begin()
+    {
+        isWaiting = true;
+        isTermKnown = false;
+        isLeaderConfirmed = false;
+        sinceNs = state.nowNs();
+    }
+
+    boolean isWaiting()
+    {
+        return isWaiting;
+    }
+
+    /** Whether the wait is longer than that of an ordinary start, so that the node's status shows it. */
+    boolean isReported()
+    {
+        return isReported;
+    }
+
+    /** Whether this node's term is at least that of every leader which it has helped to elect. */
+    boolean isTermKnown()
+    {
+        return isTermKnown;
+    }
+
+    /** Whether a log that ends with this entry has everything that this node may have helped to commit. */
+    boolean isComplete(final long lastTerm, final long lastIndex)
+    {
+        boolean isComplete = isTermKnown;
+        for (int i = 0; isWaiting && i < state.membership.peerCount(); i++)
+        {
+            final Answer answer = answerOf(i);
+            isComplete &= null == answer || answer.isCoveredBy(lastTerm, lastIndex);
+        }
+        return isComplete;
+    }
+
+    /**
+     * Handles an introduction that was sent after this node's start.
+     *
+     * @param hasKeptRunning whether the sender has the life that this directory knew before.
+     */
+    void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
+    {
+        final Answer answer = answers.computeIfAbsent(fromId, id -> new Answer());
+        answer.term = Math.max(answer.term, said.term);
+        answer.hasKeptRunning = hasKeptRunning;
+        // Each answer has what was committed before this node's start, so the shortest one is enough.
+        if (!said.isDoubtful && !(answer.isSure && answer.isCoveredBy(said.lastTerm, said.lastIndex)))
+        {
+            answer.isSure = true;
+            answer.lastTerm = said.lastTerm;
+            answer.lastIndex = said.lastIndex;
+        }
+    }
+
+    /** The leader has answered a request of this life for a read index. */
+    void onLeaderConfirmed()
+    {
+        final Answer answer = answers.get(state.leaderId());
+        isLeaderConfirmed |= null != answer && answer.isSure;
+    }
+
+    /** The highest term of the voters that have answered. The node moves to it before it calls {@link #doWork}. */
+    long term()
+    {
+        long term = 0;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            term = null == answerOf(i) ? term : Math.max(term, answerOf(i).term);
+        }
+        return term;
+    }
+
+    /** Called once in each cycle of the wait. */
+    void doWork()
+    {
+        final long waitedNs = state.nowNs() - sinceNs;
+        if (!isRequired && (hasMajorityKeptRunning() || waitedNs >= state.config.witnessTimeoutNs))
+        {
+            end();
+            return;
+        }
+        if (!isTermKnown && (isLeaderConfirmed || haveAllAnswered()))
+        {
+            CoverageMark.TERM_WITNESSED.hit();
+            isTermKnown = true;
+            if (HardStateStore.NO_VOTE == state.votedFor() && state.term() > 0 && state.term() == term())
+            {
+                // This uses up the vote of the term, which an earlier life may have given.
+                state.vote(state.nodeId);
+            }
+        }
+        if (isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex()))
+        {
+            end();
+        }
+        else if (!isReported && !(isTermKnown && state.hasLeader()) &&
+            waitedNs >= QUIET_INTERVALS * state.config.introductionIntervalNs)
+        {
+            isReported = true;
+            state.cluster.onWitnessesAwaited(awaited(), isRequired ? 0 : state.config.witnessTimeoutNs);
+            state.become(state.role(), state.leaderId());
+        }
+    }
+
+    private void end()
+    {
+        state.memory.isCopy(false);
+        isWaiting = false;
+        isTermKnown = true;
+        if (isReported)
+        {
+            isReported = false;
+            state.become(state.role(), state.leaderId());
+        }
+    }
+
+    private boolean hasMajorityKeptRunning()
+    {
+        long running = 0;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            running |= null != answerOf(i) && answerOf(i).hasKeptRunning ? 1L << i : 0;
+        }
+        return state.membership.isMajority(running, true);
+    }
+
+    private boolean haveAllAnswered()
+    {
+        boolean haveAll = state.membership.current().voters().length > 0;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            haveAll &= !state.membership.isVoter(i) || hasAnswered(i);
+        }
+        return haveAll;
+    }
+
+    /** A voter in doubt may have been the only witness. So a known copy waits until that doubt has ended. */
+    private boolean hasAnswered(final int position)
+    {
+        return null != answerOf(position) && (answerOf(position).isSure || !state.memory.isCopy());
+    }
+
+    /** The voters that are silent; after the term is known, those that have newer entries. */
+    private int[] awaited()
+    {
+        return IntStream.range(0, state.membership.peerCount())
+            .filter(state.membership::isVoter)
+            .filter(i -> hasAnswered(i) ?
+                isTermKnown && !answerOf(i).isCoveredBy(state.log.lastTerm(), state.log.lastIndex()) : !isTermKnown)
+            .map(state.membership::peer)
+            .toArray();
+    }
+
+    /** The answer of the peer at a position; null if it has not answered, or does not vote. */
+    private Answer answerOf(final int position)
+    {
+        return state.membership.isVoter(position) ? answers.get(state.membership.peer(position)) : null;
+    }
+}
