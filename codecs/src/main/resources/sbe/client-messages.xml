@@ -6,7 +6,7 @@
   without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="3" semanticVersion="1.2"
+                   package="io.ukehi.codecs.client" id="2" version="4" semanticVersion="1.3"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -26,6 +26,7 @@
         <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Drawn at random when a cluster begins, never 0; 0 if none has begun on this node, or the node is of version 1"/>
         <type name="ClientId" primitiveType="int64" description="Drawn at random by the client for each session. It names the client at every node. Only the client knows it"/>
         <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members of which the client has addresses; 0 if it does not say"/>
+        <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
         <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, rising; the answer repeats it"/>
         <enum name="ConnectCode" encodingType="uint8" description="Answer to a Connect">
             <validValue name="OK" description="Connected; this node leads">0</validValue>
@@ -97,7 +98,7 @@
             <validValue name="DATA" description="The subscription goes on">0</validValue>
             <validValue name="ENDED" description="The source has nothing more to send, now or later">1</validValue>
             <validValue name="UNSUPPORTED" description="Ended: the node has no such source, or does not understand the bytes after the Subscribe">2</validValue>
-            <validValue name="POSITION_GONE" description="Ended: the node no longer has what was asked for; position is the first that it has">3</validValue>
+            <validValue name="POSITION_GONE" description="Ended: the node no longer has what was asked for; position is the first that it has. If position is lower than the one asked for, that one is beyond the end">3</validValue>
             <validValue name="TOO_MANY" description="Ended: the client or all clients have as many subscriptions as they may">4</validValue>
             <validValue name="UNKNOWN" description="The node does not know this subscription, and the position was -1">5</validValue>
         </enum>
@@ -208,6 +209,7 @@
         <field name="sessionId" id="5" type="int64" description="Id of the session; 0 if there is none"/>
         <field name="window" id="6" type="int32" description="Greatest number of unanswered commands"/>
         <field name="code" id="7" type="ConnectCode" description="OK, or why there is none"/>
+        <field name="timeoutNs" id="8" type="Timeout" sinceVersion="4" description="The cluster ends the session when the client is silent for so long"/>
     </sbe:message>
 
     <sbe:message name="StatusRequest" id="8" description="Asks a node for its status">
@@ -305,7 +307,7 @@
     </sbe:message>
 
     <sbe:message name="PushRecord" id="43" sinceVersion="3" description="Never sent by itself: one message in the StreamData of a PUSH. Its bytes follow, and zeros up to a multiple of 8 bytes. It never grows">
-        <field name="number" id="1" type="int64" description="Of the message in its session or topic: 1, 2, 3, ..."/>
+        <field name="number" id="1" type="int64" description="Of the message in its session or topic: 1, 2, 3, ... 0 in a record of progress: all wanted messages from before its index are sent"/>
         <field name="index" id="2" type="int64" description="Of the log entry that made the state machine send it"/>
         <field name="length" id="3" type="int32" description="Of the message's bytes"/>
         <field name="reserved" id="4" type="int32" description="0"/>

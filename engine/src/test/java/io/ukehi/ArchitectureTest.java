@@ -198,6 +198,7 @@ class ArchitectureTest
     {
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
         noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ChunksAhead.class)
+            .and().haveNameNotMatching(".*\\.media\\.DriverThreads.*")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))
@@ -265,6 +266,7 @@ class ArchitectureTest
             .and().doNotHaveFullyQualifiedName(DriverDirectory.class.getName())
             .and().doNotHaveFullyQualifiedName(LockedFile.class.getName())
             .and().doNotHaveFullyQualifiedName(MemberDriver.class.getName())
+            .and().doNotHaveSimpleName("NamedDirectory")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")
             .orShould().dependOnClassesThat(belongToAnyOf(

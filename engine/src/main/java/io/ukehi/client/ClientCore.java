@@ -1,10 +1,10 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.AdminReplyDecoder;
-import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
@@ -32,14 +32,14 @@ final class ClientCore implements ResponseHandler
 {
     private final NanoClock clock;
     private final ClientStats stats = new ClientStats();
-    private final Listeners listeners = new Listeners();
+    final Listeners listeners = new Listeners();
     private final RequestEncoder encoder;
     private final ResponseAdapter adapter;
     final ClientTransport transport;
     final MemberAnswers answers;
     private final MemberClusters clusters;
     private final LeaderLink leader;
-    private final Session session;
+    final Session session;
     private final Queries queries;
     final AdminRequests admin;
     final PushSubscriptions pushes;
@@ -92,7 +92,7 @@ final class ClientCore implements ResponseHandler
             return UkehiClient.MESSAGE_TOO_LARGE;
         }
         isSessionWanted = true;
-        session.checkSilence();
+        session.beforeOffer();
         return isConnected() ? session.offer(buffer, offset, length) : absence();
     }
 
@@ -153,6 +153,14 @@ final class ClientCore implements ResponseHandler
 
     int poll(final ReplyListener replyListener, final QueryListener queryListener)
     {
+        final int work = pollKeepingFailures(replyListener, queryListener);
+        listeners.rethrow();
+        return work;
+    }
+
+    /** What listeners throw waits for {@link Listeners#rethrow()}. */
+    int pollKeepingFailures(final ReplyListener replyListener, final QueryListener queryListener)
+    {
         listeners.begin(replyListener, queryListener);
         int work = 0;
         try
@@ -177,7 +185,6 @@ final class ClientCore implements ResponseHandler
         {
             close();
         }
-        listeners.rethrow();
         return work;
     }
 
@@ -250,11 +257,6 @@ final class ClientCore implements ResponseHandler
     long term()
     {
         return leader.term();
-    }
-
-    long sessionId()
-    {
-        return session.id();
     }
 
     int maxCommandLength()

@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Invariant;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,7 +20,7 @@ final class Listeners implements QueryListener
     private final LongHashSet forgotten = new LongHashSet();
     private ReplyListener replyListener;
     private QueryListener queryListener;
-    private RuntimeException failure;
+    private Throwable failure;
     private boolean isPolling;
 
     /** A poll begins. */
@@ -50,9 +51,9 @@ final class Listeners implements QueryListener
     {
         if (null != failure)
         {
-            final RuntimeException thrown = failure;
+            final Throwable thrown = failure;
             failure = null;
-            throw thrown;
+            LangUtil.rethrowUnchecked(thrown);
         }
     }
 
@@ -93,7 +94,7 @@ final class Listeners implements QueryListener
         {
             replyListener.onReply(correlationId, outcome, code, index, token, buffer, offset, length);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             keep(ex);
         }
@@ -118,14 +119,14 @@ final class Listeners implements QueryListener
         {
             queryListener.onQuery(correlationId, code, memberId, index, buffer, offset, length);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             keep(ex);
         }
     }
 
     /** Keeps an exception of a listener until {@link #rethrow()}. */
-    void keep(final RuntimeException ex)
+    void keep(final Throwable ex)
     {
         if (null == failure)
         {

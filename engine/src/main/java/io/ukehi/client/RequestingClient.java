@@ -306,6 +306,7 @@ abstract sealed class RequestingClient extends ReadingClient permits UkehiClient
     {
         final long deadlineNs = clock.nanoTime() + ctx.messageTimeoutNs();
         ReplyCode refusal = ReplyCode.NULL_VAL;
+        core.session.onNewCommand();
         while (true)
         {
             final long correlationId = core.offer(buffer, offset, length);
@@ -355,13 +356,17 @@ abstract sealed class RequestingClient extends ReadingClient permits UkehiClient
             {
                 throw new OutcomeUnknownException(correlationId, "no reply, and now " + clusters);
             }
-            idleStrategy.idle(core.poll(replyListener));
+            // A listener's exception must not leave the command outstanding: no later call could wait.
+            idleStrategy.idle(core.pollKeepingFailures(replyListener, null));
         }
+        core.listeners.rethrow();
         if (Outcome.UNKNOWN == outcome)
         {
+            final String cause =
+                core.session.isStorageFull() ? ": " + Refusals.explain(ReplyCode.REJECTED_STORAGE) : "";
             throw new OutcomeUnknownException(correlationId, clock.nanoTime() - startNs < ctx.messageTimeoutNs() ?
-                "the client's session ended before the reply came" :
-                "no reply within " + ctx.messageTimeoutNs() / 1_000_000 + " ms");
+                "the client's session ended before the reply came" + cause :
+                "no reply within " + ctx.messageTimeoutNs() / 1_000_000 + " ms" + cause);
         }
         if (ReplyCode.REJECTED_TOO_LARGE == code)
         {

@@ -23,8 +23,8 @@ final class Session
     private static final int MAX_WINDOW_LENGTH = 32 * 1024 * 1024;
     /** After so long without any reply, the client sends all unanswered commands again. */
     private static final long RESEND_NS = 1_000_000_000L;
-    /** A little less than the default {@code ukehi.session.timeout}. */
-    private static final long SILENCE_NS = 9_000_000_000L;
+    /** The default {@code ukehi.session.timeout}, for members that do not name theirs. */
+    private static final long TIMEOUT_DEFAULT_NS = 10_000_000_000L;
 
     private final NanoClock clock;
     private final RequestEncoder encoder;
@@ -42,9 +42,15 @@ final class Session
     private boolean isReplaced;
     /** Whether the session was there when the client asked, and no command has come since. */
     private boolean isConfirmed;
+    /** Whether the client was silent since it last asked, so that the answer says nothing about the present. */
+    private boolean isOutdated;
+    /** Whether a command was offered and not yet accepted. */
+    private boolean isCommandWaiting;
+    private long timeoutNs = TIMEOUT_DEFAULT_NS;
     private long polledNs;
     private int windowLimit;
     private boolean isRefused;
+    private boolean isStorageFull;
     private long openDueNs;
     private long resendDueNs;
     /** Bytes of commands taken since the last message. */
@@ -77,22 +83,57 @@ final class Session
     }
 
     /**
-     * To be called before a command is offered, and in every poll. The cluster ends the session of a silent client, and
-     * a command that is sent after that ends as unknown. So if the last poll was long ago and nothing is under way, the
-     * client first asks whether its session is still there. It asks once for each command, or a program that always
-     * polls so rarely would never send one.
+     * To be called in every poll. The cluster ends the session of a silent client, and a command that is sent after
+     * that ends as unknown. So if the last poll was long ago and nothing is under way, the client asks whether its
+     * session is still there. Polls ask only once between two commands, or a program that always polls so rarely would
+     * do nothing else.
      */
     void checkSilence()
     {
-        if (0 == window.size() && isOpen() && !isConfirmed)
+        if (0 == window.size())
         {
             final long nowNs = clock.nanoTime();
-            if (nowNs - polledNs >= SILENCE_NS)
+            if (nowNs - polledNs >= timeoutNs - timeoutNs / 10)
             {
-                isInDoubt = true;
-                leader.search(leader.member(), nowNs);
+                polledNs = nowNs;
+                isOutdated = true;
+                if (isOpen() && !isConfirmed)
+                {
+                    askAgain(nowNs);
+                }
             }
         }
+    }
+
+    /** To be called before a command is offered. Only its first offer asks again, for the same reason. */
+    void beforeOffer()
+    {
+        checkSilence();
+        if (isOutdated && !isCommandWaiting)
+        {
+            askAgain(clock.nanoTime());
+        }
+        isCommandWaiting = true;
+    }
+
+    /** The next offer is the first of its command. */
+    void onNewCommand()
+    {
+        isCommandWaiting = false;
+    }
+
+    /** The search also makes the client ignore an answer that has waited for it during the silence. */
+    private void askAgain(final long nowNs)
+    {
+        isOutdated = false;
+        isInDoubt = NONE != id;
+        leader.search(leader.member(), nowNs);
+    }
+
+    /** After so long a silence the cluster ends the session. */
+    long timeoutNs()
+    {
+        return timeoutNs;
     }
 
     /** Id in the cluster, 0 while there is none. */
@@ -105,6 +146,12 @@ final class Session
     boolean isRefused()
     {
         return isRefused;
+    }
+
+    /** Whether the leader has refused a command for a full disk, and none was committed since. */
+    boolean isStorageFull()
+    {
+        return isStorageFull;
     }
 
     /** Commands that have not ended. */
@@ -148,6 +195,8 @@ final class Session
             return UkehiClient.BACK_PRESSURED;
         }
         isConfirmed = false;
+        isOutdated = false;
+        isCommandWaiting = false;
         final long sequence = window.next();
         window.add(id, buffer, offset, length);
         gatheredLength += recordLength;
@@ -267,6 +316,7 @@ final class Session
             isConfirmed = isInDoubt;
             isInDoubt = false;
             id = opened.sessionId();
+            timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
             windowLimit = Math.min(maxOutstanding, opened.window());
             isRefused = false;
             return true;
@@ -299,6 +349,7 @@ final class Session
                 if (window.remove(sequence))
                 {
                     hasProgressed = true;
+                    isStorageFull = false;
                     listeners.onReply(baseId + sequence, Outcome.COMMITTED, code, reply.index(), reply.token(),
                         buffer, offset, length);
                 }
@@ -330,6 +381,7 @@ final class Session
      */
     private void onNotTaken(final ReplyCode code, final int leaderId, final long nowNs)
     {
+        isStorageFull |= ReplyCode.REJECTED_STORAGE == code;
         switch (code)
         {
             case REJECTED_NOT_LEADER -> leader.search(leader.indexOf(leaderId), nowNs);

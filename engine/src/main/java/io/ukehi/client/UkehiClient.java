@@ -333,7 +333,16 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     /** The session in the cluster, greater than 0 and greater than all before; 0 while there is none. */
     public long sessionId()
     {
-        return core.sessionId();
+        return core.session.id();
+    }
+
+    /**
+     * The cluster ends the session when it has not heard the client for so many nanoseconds. It is 10 s, the default,
+     * before the first session, and if the leader runs a version that does not say.
+     */
+    public long sessionTimeoutNs()
+    {
+        return core.session.timeoutNs();
     }
 
     /** Commands that were sent and have not ended. */

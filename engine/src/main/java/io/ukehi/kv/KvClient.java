@@ -429,6 +429,11 @@ public final class KvClient
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD);
     }
 
+    UkehiClient client()
+    {
+        return client;
+    }
+
     private KvLock lock(final String name)
     {
         return new KvLock(name, reply.version(), reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN));

@@ -105,6 +105,7 @@ public final class FakeNode implements AutoCloseable
     public int openCount;
     /** Whether it has ended its client's session. */
     public boolean hasEndedSession;
+    public long sessionTimeoutNs;
     public int connectCount;
     /** Questions for its status that it forgets, since another one came before it could answer. */
     public int statusesToReplace;
@@ -422,7 +423,7 @@ public final class FakeNode implements AutoCloseable
         final SessionOpenedEncoder opened = new SessionOpenedEncoder();
         opened.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId)
-            .sessionId(sessionId).window(window).code(sessionCode);
+            .sessionId(sessionId).window(window).code(sessionCode).timeoutNs(sessionTimeoutNs);
         send(opened.limit());
     }
 

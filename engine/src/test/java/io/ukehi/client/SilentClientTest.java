@@ -12,6 +12,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that writes now and then, and does not use its client in between. */
 @Timeout(30)
@@ -80,5 +82,33 @@ class SilentClientTest extends FakeClusterTest
         leader.handler = (node, id, bytes, offset, length) -> node.reject(id, ReplyCode.SESSION_LOST);
         final String message = assertThrows(OutcomeUnknownException.class, this::request).getMessage();
         assertTrue(message.contains("the client's session ended before the reply came"), message);
+    }
+
+    /** The answer to the first question is read before the second silence, or after it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAskAgainAfterASecondSilence(final boolean isAnswerRead)
+    {
+        final long sessionId = client.sessionId();
+        final int openCount = leader.openCount;
+        silenceNs += TimeUnit.MINUTES.toNanos(1);
+        cluster.await(client, ends, "the question", () ->
+            leader.openCount > openCount && (!isAnswerRead || UkehiClient.State.CONNECTED == client.state()));
+        silenceNs += TimeUnit.MINUTES.toNanos(1);
+        leader.hasEndedSession = true;
+        assertEquals(buffer.capacity(), request());
+        assertNotEquals(sessionId, client.sessionId());
+    }
+
+    @Test
+    void shouldAskEarlierWhenTheSessionHasAShorterTimeout()
+    {
+        assertEquals(TimeUnit.SECONDS.toNanos(10), client.sessionTimeoutNs());
+        leader.sessionTimeoutNs = TimeUnit.SECONDS.toNanos(3);
+        silenceNs += TimeUnit.MINUTES.toNanos(1);
+        request();
+        assertEquals(leader.sessionTimeoutNs, client.sessionTimeoutNs());
+        silenceNs += leader.sessionTimeoutNs;
+        assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
     }
 }

@@ -213,7 +213,8 @@ public final class ResponseAdapter implements FragmentHandler
                 ConnectReplyDecoder.identityEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
             case RedirectDecoder.TEMPLATE_ID -> version < RedirectDecoder.identitySinceVersion() ?
                 RedirectDecoder.identityEncodingOffset() : RedirectDecoder.BLOCK_LENGTH;
-            case SessionOpenedDecoder.TEMPLATE_ID -> SessionOpenedDecoder.BLOCK_LENGTH;
+            case SessionOpenedDecoder.TEMPLATE_ID -> version < SessionOpenedDecoder.timeoutNsSinceVersion() ?
+                SessionOpenedDecoder.timeoutNsEncodingOffset() : SessionOpenedDecoder.BLOCK_LENGTH;
             case KeepAliveDecoder.TEMPLATE_ID -> KeepAliveDecoder.BLOCK_LENGTH;
             case CloseDecoder.TEMPLATE_ID -> CloseDecoder.BLOCK_LENGTH;
             case StatusReplyDecoder.TEMPLATE_ID -> version < StatusReplyDecoder.identitySinceVersion() ?

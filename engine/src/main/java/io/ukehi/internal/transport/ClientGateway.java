@@ -196,17 +196,25 @@ public final class ClientGateway implements AutoCloseable
      * @param sessionId of the session; 0 if there is none.
      * @param window    commands that may be unanswered at a time.
      * @param code      why there is none, or {@link ConnectCode#OK}.
+     * @param timeoutNs of the session; 0 if there is none.
      * @return false if there is no such client.
      */
     public boolean sessionOpened(
-        final long clientId, final long sessionId, final int window, final ConnectCode code)
+        final long clientId, final long sessionId, final int window, final ConnectCode code, final long timeoutNs)
     {
         final ClientConnection client = connections.get(clientId);
         if (null != client)
         {
-            connections.offer(client, encoder.sessionOpened(clientId, sessionId, window, code), NOTHING, 0, 0);
+            connections.offer(
+                client, encoder.sessionOpened(clientId, sessionId, window, code, timeoutNs), NOTHING, 0, 0);
         }
         return null != client;
+    }
+
+    /** The same without a timeout. */
+    public boolean sessionOpened(final long clientId, final long sessionId, final int window, final ConnectCode code)
+    {
+        return sessionOpened(clientId, sessionId, window, code, 0);
     }
 
     /**

@@ -22,8 +22,8 @@ import io.ukehi.internal.link.MessageSeal;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes and seals a node's messages to clients, one at a time in a small buffer. It does not copy the state machine's
@@ -275,12 +275,14 @@ public final class ClientMessageEncoder
     }
 
     /** Encodes a SessionOpened; returns the message's length. */
-    public int sessionOpened(final long clientId, final long sessionId, final int window, final ConnectCode code)
+    public int sessionOpened(
+        final long clientId, final long sessionId, final int window, final ConnectCode code, final long timeoutNs)
     {
         sessionOpened.wrapAndApplyHeader(buffer, 0, header)
             .clientId(clientId)
             .sessionId(sessionId)
             .window(window)
+            .timeoutNs(timeoutNs)
             .code(code);
         return sealed(SessionOpenedEncoder.BLOCK_LENGTH);
     }
