@@ -223,7 +223,8 @@ final class ReplicaEvents implements ReplicaListener
             }
             else
             {
-                aeron.gateway().sessionOpened(clientId, session.id(), session.replyLimit(), ConnectCode.OK);
+                aeron.gateway().sessionOpened(
+                    clientId, session.id(), session.replyLimit(), ConnectCode.OK, session.timeoutNs());
             }
         }
     }
