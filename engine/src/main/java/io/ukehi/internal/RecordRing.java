@@ -83,7 +83,7 @@ public final class RecordRing
         int at = find(room);
         while (at < 0)
         {
-            growBytes();
+            resize(Math.multiplyExact(2, bytes.capacity()));
             at = find(room);
         }
         final int slot = slot(next);
@@ -152,9 +152,23 @@ public final class RecordRing
         return room <= oldest ? 0 : -1;
     }
 
-    private void growBytes()
+    /** Gives up memory if the records need much less, but keeps this many bytes. */
+    public void trim(final int minCapacity)
     {
-        final UnsafeBuffer target = new UnsafeBuffer(new byte[Math.multiplyExact(2, bytes.capacity())]);
+        int needed = minCapacity;
+        for (long sequence = first; sequence < next; sequence++)
+        {
+            needed += roomOf(length(sequence));
+        }
+        if (needed < capacity() - capacity() / 8)
+        {
+            resize(needed);
+        }
+    }
+
+    private void resize(final int capacity)
+    {
+        final UnsafeBuffer target = new UnsafeBuffer(new byte[capacity]);
         int at = 0;
         for (long sequence = first; sequence < next; sequence++)
         {

@@ -4,19 +4,25 @@ import io.ukehi.internal.ChunksAhead;
 import io.ukehi.internal.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.IntFunction;
 import org.agrona.BufferUtil;
+import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Off-heap memory for blocks of 1 byte to 1 MiB, taken from the operating system in chunks of 2 MiB.
  * <p>
- * A block is rounded up to one of 60 sizes: multiples of 16 up to 128 bytes, then four sizes for each doubling. So at
- * most a fifth of a block above 128 bytes is lost. A list for each size keeps the freed blocks, linked through their
- * first eight bytes; they are used first. The end of a chunk that is too short for a block, and the rest of a larger
- * free block, become free blocks too. Free neighbours are joined only when the process has no more memory, since that
- * takes a while. Until then a store whose values change their sizes may hold the peak memory of each size.
- * {@link #close()} returns all chunks at once.
+ * A block is rounded up to one of 59 sizes: multiples of 16 from 32 to 128 bytes, then four for each doubling. So at
+ * most a fifth of a block above 128 bytes is lost. A list for each size keeps the free blocks, which are used first.
+ * The end of a chunk that is too short for a block, and the rest of a larger free block, become free blocks too:
+ * <pre>
+ *   0        4        8        16         24
+ *  +--------+--------+--------+----------+- - -+
+ *  | length |  FREE  |  next  | previous |     |    a rest of 16 bytes is in no list
+ *  +--------+--------+--------+----------+- - -+
+ * </pre>
+ * Free blocks are useless when values grow. So {@link #compact} empties the emptiest chunk, a few blocks at a time,
+ * while chunks are less than {@value #FILL_PERCENT} percent full. Whatever the order of sizes, the arena then takes no
+ * more than its blocks need at that fill, and {@link #SLACK}. {@link #close()} returns all chunks at once.
  * <p>
  * An <b>address</b> is a chunk's number in its upper bits and the offset in the chunk in its lower
  * {@value #CHUNK_SHIFT}; blocks begin at multiples of 16 and never cross chunks. Address 0 is no block. Allocates on
@@ -24,11 +30,27 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class KvArena
 {
+    /** Knows what the blocks contain. No block in use has {@link Integer#MIN_VALUE} as its second int. */
+    interface Owner
+    {
+        /** Length of a block in use, as it was allocated. */
+        int length(long block);
+
+        /** A block was copied. Changes all references to it; both are readable meanwhile. */
+        void onMoved(long from, long to);
+    }
+
     /** The address of no block. */
     static final long NULL = 0;
 
     /** Largest block in bytes. */
     static final int MAX_BLOCK_LENGTH = 1 << 20;
+
+    /** Just below what the most awkward size reaches: two blocks of 768 KiB in a chunk. */
+    static final int FILL_PERCENT = 74;
+
+    /** Bytes of chunks that are spare, being filled or being prepared. */
+    static final int SLACK = 10 << 20;
 
     private static final int CHUNK_SHIFT = 21;
     private static final int CHUNK_LENGTH = 1 << CHUNK_SHIFT;
@@ -36,13 +58,24 @@ final class KvArena
     private static final int ALIGNMENT = 16;
     private static final int SMALL_SHIFT = 7;
     private static final int SMALL_CLASSES = (1 << SMALL_SHIFT) / ALIGNMENT;
-    private static final int CLASS_BITS = 6;
-    private static final int CLASS_MASK = (1 << CLASS_BITS) - 1;
     private static final int CLASS_COUNT = SMALL_CLASSES + 4 * (20 - SMALL_SHIFT);
+    private static final int MIN_BLOCK_LENGTH = 2 * ALIGNMENT;
+    private static final int MARK_OFFSET = 4;
+    private static final int NEXT_OFFSET = 8;
+    private static final int PREVIOUS_OFFSET = 16;
+    private static final int FREE = Integer.MIN_VALUE;
+    /** Enough for the longest command and for the blocks that move after it. */
+    private static final int SPARE_CHUNKS = 3;
+    /** Three moved bytes gain one at worst. With this many for each allocated byte, compaction stays ahead. */
+    private static final int MOVES_PER_BYTE = 8;
 
-    private final IntFunction<ByteBuffer> memory;
+    private final ChunksAhead memory = new ChunksAhead();
+    private final IntArrayList spares = new IntArrayList();
     private final long[] freeHeads = new long[CLASS_COUNT];
+    // Numbers of chunks begin with 1, so that no block has the address NULL.
     private UnsafeBuffer[] chunks = new UnsafeBuffer[16];
+    /** Bytes in use of each chunk. A spare one counts as full, so that it is never the emptiest. */
+    private int[] fills = new int[16];
     private int chunkCount = 0;
 
     // Bit n is set if freeHeads[n] is a block.
@@ -51,18 +84,13 @@ final class KvArena
     // The unused part of the newest chunk is bump..bumpLimit.
     private long bump = 0;
     private long bumpLimit = 0;
+    // The unused part of the free block that was split last is rest..restLimit.
+    private long rest = 0;
+    private long restLimit = 0;
     private long allocatedBytes = 0;
-
-    KvArena()
-    {
-        this(new ChunksAhead());
-    }
-
-    /** @param memory allocates chunks of a length in bytes, or throws {@link OutOfMemoryError}. */
-    KvArena(final IntFunction<ByteBuffer> memory)
-    {
-        this.memory = memory;
-    }
+    /** Next block of the chunk that is being emptied, whose free blocks are in no list; NULL if there is none. */
+    private long sweep = NULL;
+    private long bytesToMove = 0;
 
     /**
      * Allocates a block with undefined content.
@@ -73,109 +101,119 @@ final class KvArena
      */
     long allocate(final int length)
     {
-        final int sizeClass = sizeClass(length);
-        final long address = take(sizeClass, blockLength(sizeClass));
-        allocatedBytes += blockLength(sizeClass);
+        bytesToMove += (long)MOVES_PER_BYTE * length;
+        return take(sizeClass(length));
+    }
+
+    private long take(final int sizeClass)
+    {
+        final int length = blockLength(sizeClass);
+        final long address = NULL == freeHeads[sizeClass] ? split(sizeClass, length) : pop(sizeClass);
+        allocatedBytes += length;
+        fills[number(address)] += length;
         return address;
     }
 
-    private long take(final int sizeClass, final int blockLength)
+    /** Prefers a larger free block to the newest chunk, whose room the longest blocks need. */
+    private long split(final int sizeClass, final int length)
     {
-        final boolean isFree = 0 != (freeClasses & (1L << sizeClass));
-        if (isFree || bumpLimit - bump >= blockLength)
+        if (restLimit - rest < length && 0 != freeClasses >>> sizeClass)
         {
-            return isFree ? pop(sizeClass) : bump(blockLength);
+            final int largerClass = sizeClass + Long.numberOfTrailingZeros(freeClasses >>> sizeClass);
+            freeRest();
+            rest = pop(largerClass);
+            restLimit = rest + blockLength(largerClass);
         }
-        final long address = takeLarger(sizeClass, blockLength);
-        if (NULL != address)
+        if (restLimit - rest >= length)
         {
-            return address;
+            rest += length;
+            return rest - length;
         }
-        cut(bump, (int)(bumpLimit - bump));
-        bump = bumpLimit;
-        try
+        if (bumpLimit - bump < length)
         {
-            grow();
-            return bump(blockLength);
+            nextChunk();
         }
-        catch (final OutOfMemoryError error)
+        bump += length;
+        return bump - length;
+    }
+
+    private void freeRest()
+    {
+        cut(rest, (int)(restLimit - rest));
+        rest = restLimit;
+    }
+
+    /**
+     * Moves blocks if too much memory is lost between them, in proportion to what was allocated since the last call.
+     * The caller must hold no address that the owner does not know.
+     */
+    void compact(final Owner owner)
+    {
+        while (bytesToMove > 0 && (NULL != sweep || isWasteful()))
         {
-            joinNeighbours();
-            final long joined = takeLarger(sizeClass, blockLength);
-            if (NULL == joined)
+            if (NULL == sweep)
             {
-                throw error;
+                beginSweep(owner);
             }
-            return joined;
-        }
-    }
-
-    private long bump(final int blockLength)
-    {
-        final long address = bump;
-        bump += blockLength;
-        return address;
-    }
-
-    /** Cuts a block from a larger free one; returns {@link #NULL} if there is none. */
-    private long takeLarger(final int sizeClass, final int blockLength)
-    {
-        final long larger = freeClasses & (-1L << sizeClass);
-        if (0 == larger)
-        {
-            return NULL;
-        }
-        final int largerClass = Long.numberOfTrailingZeros(larger);
-        final long address = pop(largerClass);
-        cut(address + blockLength, blockLength(largerClass) - blockLength);
-        return address;
-    }
-
-    /** Joins neighbouring free blocks to larger ones. Takes time and heap for each free block. */
-    private void joinNeighbours()
-    {
-        final long[] blocks = freeBlocks();
-        Arrays.sort(blocks);
-        Arrays.fill(freeHeads, NULL);
-        freeClasses = 0;
-        int i = 0;
-        while (i < blocks.length)
-        {
-            final long address = addressOf(blocks[i]);
-            long end = address;
-            // To the end of the chunk at most: blocks never cross chunks.
-            do
+            final long from = sweep;
+            final int length = lengthAt(from, owner);
+            if (!isFree(from))
             {
-                end += blockLength((int)blocks[i] & CLASS_MASK);
-                i++;
+                final long to = take(sizeClass(length));
+                chunk(to).putBytes(offset(to), chunk(from), offset(from), length);
+                owner.onMoved(from, to);
+                free(from, length);
+                bytesToMove -= length;
             }
-            while (i < blocks.length && addressOf(blocks[i]) == end && 0 != offset(end));
-            cut(address, (int)(end - address));
-        }
-    }
-
-    /** Address and size class of each free block in one number, so that they can be sorted by address. */
-    private long[] freeBlocks()
-    {
-        long[] blocks = new long[1024];
-        int count = 0;
-        for (int sizeClass = 0; sizeClass < CLASS_COUNT; sizeClass++)
-        {
-            for (long at = freeHeads[sizeClass]; NULL != at; at = chunk(at).getLong(offset(at)))
+            sweep += length;
+            if (0 == fills[number(from)])
             {
-                if (count == blocks.length)
-                {
-                    blocks = Arrays.copyOf(blocks, 2 * count);
-                }
-                blocks[count++] = at / ALIGNMENT << CLASS_BITS | sizeClass;
+                fills[number(from)] = CHUNK_LENGTH;
+                spares.pushInt(number(from));
+                sweep = NULL;
             }
         }
-        return Arrays.copyOf(blocks, count);
+        bytesToMove = Math.min(0, bytesToMove);
     }
 
-    private static long addressOf(final long block)
+    private boolean isWasteful()
     {
-        return (block >>> CLASS_BITS) * ALIGNMENT;
+        final long filledChunks = chunkCount - spares.size() - 1;
+        return spares.size() < SPARE_CHUNKS && 100 * allocatedBytes < FILL_PERCENT * filledChunks * CHUNK_LENGTH;
+    }
+
+    private void beginSweep(final Owner owner)
+    {
+        freeRest();
+        int emptiest = 0;
+        for (int i = 1; i <= chunkCount; i++)
+        {
+            if (i != number(bumpLimit - 1) && (0 == emptiest || fills[i] < fills[emptiest]))
+            {
+                emptiest = i;
+            }
+        }
+        sweep = (long)emptiest << CHUNK_SHIFT;
+        long at = sweep;
+        while (number(at) == emptiest)
+        {
+            final int length = lengthAt(at, owner);
+            if (isFree(at) && length >= MIN_BLOCK_LENGTH)
+            {
+                unlink(sizeClass(length), at);
+            }
+            at += length;
+        }
+    }
+
+    private boolean isFree(final long address)
+    {
+        return FREE == chunk(address).getInt(offset(address) + MARK_OFFSET);
+    }
+
+    private int lengthAt(final long address, final Owner owner)
+    {
+        return isFree(address) ? chunk(address).getInt(offset(address)) : blockLength(sizeClass(owner.length(address)));
     }
 
     /**
@@ -188,6 +226,7 @@ final class KvArena
     {
         final int sizeClass = sizeClass(length);
         allocatedBytes -= blockLength(sizeClass);
+        fills[number(address)] -= blockLength(sizeClass);
         Invariant.check(allocatedBytes >= 0, "no more is freed than was allocated", allocatedBytes);
         push(sizeClass, address);
     }
@@ -201,7 +240,12 @@ final class KvArena
     /** The chunk that contains an address. */
     UnsafeBuffer chunk(final long address)
     {
-        return chunks[(int)(address >>> CHUNK_SHIFT)];
+        return chunks[number(address)];
+    }
+
+    private static int number(final long address)
+    {
+        return (int)(address >>> CHUNK_SHIFT);
     }
 
     /** Offset of an address in its chunk, in bytes. */
@@ -228,7 +272,7 @@ final class KvArena
      */
     void close()
     {
-        for (int i = 0; i < chunkCount; i++)
+        for (int i = 1; i <= chunkCount; i++)
         {
             final ByteBuffer chunk = chunks[i].byteBuffer();
             chunks[i].wrap(0, 0);
@@ -236,6 +280,9 @@ final class KvArena
         }
         Arrays.fill(chunks, null);
         Arrays.fill(freeHeads, NULL);
+        spares.clear();
+        rest = restLimit;
+        sweep = NULL;
         chunkCount = 0;
         freeClasses = 0;
         bump = 0;
@@ -243,21 +290,24 @@ final class KvArena
         allocatedBytes = 0;
     }
 
-    private void grow()
+    private void nextChunk()
     {
-        if (chunkCount == chunks.length)
-        {
-            chunks = Arrays.copyOf(chunks, 2 * chunkCount);
-        }
-        chunks[chunkCount] = new UnsafeBuffer(memory.apply(CHUNK_LENGTH));
-        bump = (long)chunkCount << CHUNK_SHIFT;
+        final int number = spares.isEmpty() ? grow() : spares.popInt();
+        cut(bump, (int)(bumpLimit - bump));
+        fills[number] = 0;
+        bump = (long)number << CHUNK_SHIFT;
         bumpLimit = bump + CHUNK_LENGTH;
-        if (0 == chunkCount)
+    }
+
+    private int grow()
+    {
+        if (chunkCount + 1 == chunks.length)
         {
-            // No block may have the address {@link #NULL}.
-            bump += ALIGNMENT;
+            chunks = Arrays.copyOf(chunks, 2 * chunks.length);
+            fills = Arrays.copyOf(fills, chunks.length);
         }
-        chunkCount++;
+        chunks[chunkCount + 1] = new UnsafeBuffer(memory.apply(CHUNK_LENGTH));
+        return ++chunkCount;
     }
 
     private void cut(final long address, final int length)
@@ -278,28 +328,55 @@ final class KvArena
     private long pop(final int sizeClass)
     {
         final long address = freeHeads[sizeClass];
-        final long next = chunk(address).getLong(offset(address));
-        freeHeads[sizeClass] = next;
-        if (NULL == next)
-        {
-            freeClasses &= ~(1L << sizeClass);
-        }
+        unlink(sizeClass, address);
         return address;
+    }
+
+    /** The first block of a list has no valid previous one, so that taking it touches no other block. */
+    private void unlink(final int sizeClass, final long address)
+    {
+        final long next = chunk(address).getLong(offset(address) + NEXT_OFFSET);
+        if (address == freeHeads[sizeClass])
+        {
+            freeHeads[sizeClass] = next;
+            if (NULL == next)
+            {
+                freeClasses &= ~(1L << sizeClass);
+            }
+        }
+        else
+        {
+            link(chunk(address).getLong(offset(address) + PREVIOUS_OFFSET), next);
+        }
+    }
+
+    private void link(final long previous, final long next)
+    {
+        chunk(previous).putLong(offset(previous) + NEXT_OFFSET, next);
+        if (NULL != next)
+        {
+            chunk(next).putLong(offset(next) + PREVIOUS_OFFSET, previous);
+        }
     }
 
     private void push(final int sizeClass, final long address)
     {
         Invariant.check(address > 0 && 0 == (address & (ALIGNMENT - 1)) && offset(address) +
             blockLength(sizeClass) <= CHUNK_LENGTH, "a block lies within a chunk", address);
-        chunk(address).putLong(offset(address), freeHeads[sizeClass]);
-        freeHeads[sizeClass] = address;
-        freeClasses |= 1L << sizeClass;
+        chunk(address).putInt(offset(address), blockLength(sizeClass));
+        chunk(address).putInt(offset(address) + MARK_OFFSET, FREE);
+        if (blockLength(sizeClass) >= MIN_BLOCK_LENGTH && number(address) != number(sweep))
+        {
+            link(address, freeHeads[sizeClass]);
+            freeHeads[sizeClass] = address;
+            freeClasses |= 1L << sizeClass;
+        }
     }
 
     private static int sizeClass(final int length)
     {
         Invariant.check(length >= 1 && length <= MAX_BLOCK_LENGTH, "a block has 1 byte to 1 MiB", length);
-        final int last = length - 1;
+        final int last = Math.max(length, MIN_BLOCK_LENGTH) - 1;
         if (last < 1 << SMALL_SHIFT)
         {
             return last / ALIGNMENT;

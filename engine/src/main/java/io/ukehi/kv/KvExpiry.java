@@ -17,7 +17,8 @@ final class KvExpiry
 
     private final KvStateMachine store;
     private final KvArena arena;
-    private final KvIndex index;
+    /** The records of the store that expire, by that time. */
+    final KvTree index;
     /** Null if the store has no timers. Then no key can expire. */
     private Services services;
     /** Deadline of the timer; {@link #NEVER} if it is not set. */
@@ -28,7 +29,7 @@ final class KvExpiry
     {
         this.store = store;
         this.arena = store.arena();
-        this.index = new KvIndex(arena);
+        this.index = new KvTree(arena);
     }
 
     void start(final Services newServices)
@@ -47,11 +48,9 @@ final class KvExpiry
     /** A record has come into the store. */
     void onWritten(final long record)
     {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        if (KvRecord.isExpiring(chunk, offset))
+        if (locate(record))
         {
-            index.add(KvRecord.expiryNs(chunk, offset), record);
+            index.insert(record);
             isChanged = true;
         }
     }
@@ -59,13 +58,33 @@ final class KvExpiry
     /** A record is about to leave the store. */
     void onRemoved(final long record)
     {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        if (KvRecord.isExpiring(chunk, offset))
+        if (locate(record))
         {
-            index.remove(KvRecord.expiryNs(chunk, offset), record);
+            index.remove();
             isChanged = true;
         }
+    }
+
+    /** A record of the store has another address. */
+    void onMoved(final long record)
+    {
+        if (locate(record))
+        {
+            index.replace(record);
+        }
+    }
+
+    /** Finds the place of a record in the index. Returns false if its key does not expire. */
+    private boolean locate(final long record)
+    {
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = KvArena.offset(record);
+        final boolean isExpiring = KvRecord.isExpiring(chunk, offset);
+        if (isExpiring)
+        {
+            index.locate(KvRecord.expiryNs(chunk, offset), record);
+        }
+        return isExpiring;
     }
 
     /** All records of a snapshot are loaded. The engine has loaded the timer. */
@@ -101,7 +120,8 @@ final class KvExpiry
 
     private long firstNs()
     {
-        return index.seek(0) ? index.number() : NEVER;
+        final long first = index.seek(0);
+        return KvArena.NULL == first ? NEVER : KvRecord.expiryNs(arena.chunk(first), KvArena.offset(first));
     }
 
     /** The timer fires: removes the first key, which has expired. */
@@ -109,9 +129,9 @@ final class KvExpiry
     {
         timerNs = NEVER;
         isChanged = true;
-        if (index.seek(0))
+        if (index.size() > 0)
         {
-            store.remove(store.tree().locate(index.buffer(), index.keyOffset(), index.keyLength()));
+            store.remove(store.tree().locate(index.seek(0)));
         }
         setTimer();
     }

@@ -75,9 +75,9 @@ final class KvLockCommands
     /** Releases the locks of a session that has ended. */
     void onSessionClosed(final long session)
     {
-        for (KvIndex lock = locks.find(session); null != lock; lock = locks.find(session))
+        for (long lock = locks.find(session); KvArena.NULL != lock; lock = locks.find(session))
         {
-            store.remove(store.tree().locate(lock.buffer(), lock.keyOffset(), lock.keyLength()));
+            store.remove(store.tree().locate(lock));
         }
     }
 

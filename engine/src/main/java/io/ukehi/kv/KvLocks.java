@@ -29,13 +29,14 @@ final class KvLocks
     private static final int LEASE_END_OFFSET = 24;
 
     private final KvArena arena;
-    private final KvIndex index;
+    /** The records of the store that are locks, by session. */
+    final KvTree index;
     private final UnsafeBuffer value = new UnsafeBuffer(new byte[LENGTH]);
 
     KvLocks(final KvArena arena)
     {
         this.arena = arena;
-        this.index = new KvIndex(arena);
+        this.index = new KvTree(arena);
     }
 
     /** Forgets the index, because the arena was emptied. */
@@ -95,7 +96,8 @@ final class KvLocks
     {
         if (isLock(record))
         {
-            index.add(session(record), record);
+            index.locate(session(record), record);
+            index.insert(record);
         }
     }
 
@@ -104,13 +106,25 @@ final class KvLocks
     {
         if (isLock(record))
         {
-            index.remove(session(record), record);
+            index.locate(session(record), record);
+            index.remove();
         }
     }
 
-    /** Looks for the first lock of a session, and returns the index that has found it; null if there is none. */
-    KvIndex find(final long session)
+    /** A record of the store has another address. */
+    void onMoved(final long record)
     {
-        return index.seek(session) && session == index.number() ? index : null;
+        if (isLock(record))
+        {
+            index.locate(session(record), record);
+            index.replace(record);
+        }
+    }
+
+    /** The first lock of a session; {@link KvArena#NULL} if there is none. */
+    long find(final long session)
+    {
+        final long record = index.seek(session);
+        return KvArena.NULL != record && session == session(record) ? record : KvArena.NULL;
     }
 }

@@ -4,7 +4,7 @@ package io.ukehi.kv;
 final class KvMemory
 {
     private static final long MEBIBYTE = 1 << 20;
-    /** Direct memory that a node needs for other purposes: queues, replies, reading files. */
+    /** Direct memory that is set aside at least, so that usual settings do not change the limit. */
     private static final long NODE_LENGTH = 64 * MEBIBYTE;
 
     private KvMemory()
@@ -16,14 +16,19 @@ final class KvMemory
      * the direct memory. The other half is for records that change while a snapshot is written, and for unused parts of
      * blocks.
      *
-     * @param direct bytes of direct memory that the process may use.
-     * @param stores number of stores that share the memory, 1 or more.
+     * @param share     bytes of direct memory for the store and its node.
+     * @param nodeBytes of them that the node needs.
      */
-    static long capacity(final long direct, final int stores)
+    static long capacity(final long share, final long nodeBytes)
     {
-        final long share = direct / stores;
-        final long bytes = Math.max(share / 8, (share - NODE_LENGTH) / 2);
+        final long bytes = Math.max(share / 8, (share - Math.max(NODE_LENGTH, nodeBytes + KvArena.SLACK)) / 2);
         return Math.max(1, bytes / MEBIBYTE) * MEBIBYTE;
+    }
+
+    /** Whether blocks of so many bytes fit into twice the capacity of a store, with the gaps between them. */
+    static boolean hasRoom(final long allocatedBytes, final long capacity)
+    {
+        return allocatedBytes * 100 / (2 * KvArena.FILL_PERCENT) < capacity;
     }
 
     /**

@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *   0         4         8        16                264               512              760
  *  +---------+---------+--------+-----------------+-----------------+-----------------+
- *  |  count  |  level  |  next  |  31 prefixes    |  31 records     |  31 children    |
+ *  |  count  | ~level  |  next  |  31 prefixes    |  31 records     |  31 children    |
  *  |   i32   |   i32   |  i64   |  i64            |  i64            |  i64            |
  *  +---------+---------+--------+-----------------+-----------------+-----------------+
  *                                                  a leaf (level 0) ends here ^
@@ -45,7 +45,7 @@ final class KvNodes
         final UnsafeBuffer chunk = arena.chunk(node);
         final int offset = KvArena.offset(node);
         chunk.putInt(offset + COUNT_OFFSET, 0);
-        chunk.putInt(offset + LEVEL_OFFSET, level);
+        chunk.putInt(offset + LEVEL_OFFSET, ~level);
         chunk.putLong(offset + NEXT_OFFSET, KvArena.NULL);
         return node;
     }
@@ -53,7 +53,18 @@ final class KvNodes
     /** Frees a node's block. */
     void free(final long node)
     {
-        arena.free(node, level(node) > 0 ? INNER_LENGTH : LEAF_LENGTH);
+        arena.free(node, length(node));
+    }
+
+    /** Whether a block is a node. A record has the length of its value where a node has a negative number. */
+    boolean isNode(final long block)
+    {
+        return level(block) >= 0;
+    }
+
+    int length(final long node)
+    {
+        return level(node) > 0 ? INNER_LENGTH : LEAF_LENGTH;
     }
 
     int count(final long node)
@@ -63,7 +74,7 @@ final class KvNodes
 
     int level(final long node)
     {
-        return arena.chunk(node).getInt(KvArena.offset(node) + LEVEL_OFFSET);
+        return ~arena.chunk(node).getInt(KvArena.offset(node) + LEVEL_OFFSET);
     }
 
     long next(final long node)
@@ -132,6 +143,11 @@ final class KvNodes
         chunk.putLong(at + RECORDS_OFFSET, record);
     }
 
+    void putChild(final long node, final int slot, final long child)
+    {
+        arena.chunk(node).putLong(KvArena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES, child);
+    }
+
     void insertSlot(
         final long node, final int slot, final long prefix, final long record, final long child)
     {
@@ -141,7 +157,7 @@ final class KvNodes
         putSlot(node, slot, prefix, record);
         if (level(node) > 0)
         {
-            arena.chunk(node).putLong(KvArena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES, child);
+            putChild(node, slot, child);
         }
         putCount(node, count + 1);
     }
@@ -224,7 +240,7 @@ final class KvNodes
         arena.chunk(node).putInt(KvArena.offset(node) + COUNT_OFFSET, count);
     }
 
-    private void putNext(final long node, final long next)
+    void putNext(final long node, final long next)
     {
         arena.chunk(node).putLong(KvArena.offset(node) + NEXT_OFFSET, next);
     }

@@ -72,13 +72,16 @@ final class KvSnapshot implements SnapshotTask
             position, 0, positionLength) > 0);
     }
 
+    /** The kept records; null while no snapshot is written. */
+    KvTree kept()
+    {
+        return kept;
+    }
+
     /** Keeps a needed record. This class frees its block later. */
     void keep(final long record)
     {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final long found = kept.locate(
-            chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+        final long found = kept.locate(record);
         Invariant.check(KvArena.NULL == found, "a key is frozen once", record);
         kept.insert(record);
     }
@@ -160,9 +163,7 @@ final class KvSnapshot implements SnapshotTask
     /** Frees a kept record. */
     private void free(final long record)
     {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        kept.locate(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+        kept.locate(record);
         kept.remove();
         arena.free(record, KvRecord.length(arena, record));
     }

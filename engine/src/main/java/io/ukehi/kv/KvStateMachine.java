@@ -20,10 +20,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Commands come from clients. Every replica answers an invalid one, or one with a key or value that is too long, in the
  * same way, and changes nothing. The size of the store is limited: a command that would make it larger is refused with
  * {@link KvStatus#FULL}, while reads and deletes continue. The limit applies to {@link #usedBytes()}, which depends on
- * the content alone, so that all replicas refuse the same command. The real memory ({@link #memoryBytes()}) is a little
- * more. The members agree on the limit, by the member with the least memory.
+ * the content alone, so that all replicas refuse the same command. The members agree on the limit, by the member with
+ * the least memory. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice the limit and
+ * 10 MiB. That includes the old values that a snapshot still needs: commands wait if there is no room for more of them.
  * <p>
- * A node that serves it needs replies of {@link KvCodec#MAX_REPLY_LENGTH}. All methods are called by the duty-cycle
+ * A node that serves it allows replies of {@link KvCodec#MAX_REPLY_LENGTH}. All methods are called by the duty-cycle
  * thread. A command takes O(log n) plus its bytes, a scan its reply's bytes; nothing is allocated on the heap, except a
  * few objects for each 2 MiB by which the store grows.
  */
@@ -44,7 +45,9 @@ public final class KvStateMachine implements StateMachine
     // Digest of an empty store. It must not be 0, which means "no digest".
     private static final long EMPTY_DIGEST = 0x756B_6568_692D_6B76L;
 
-    private final long capacity;
+    /** Number of stores that share the memory of the process; 0 if the program has given a limit. */
+    private final int stores;
+    private long capacity;
     private long maxUsedBytes;
     private final KvArena arena = new KvArena();
     private final KvTree tree = new KvTree(arena);
@@ -56,15 +59,16 @@ public final class KvStateMachine implements StateMachine
     private final KvSnapshot snapshot = new KvSnapshot(this);
     private final KvTransactions transactions = new KvTransactions(this, command);
     private final KvExpiry expiry = new KvExpiry(this);
+    private final KvBlocks blocks = new KvBlocks(arena, tree, locks, expiry, snapshot);
     private long usedBytes = 0;
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
     private long lastVersion = 0;
 
-    /** A store that may use all direct memory of this process. */
+    /** A store that may use all direct memory of this process, or its share if the member has several groups. */
     public KvStateMachine()
     {
-        this(KvMemory.capacity(KvMemory.direct(), 1), UNBOUNDED);
+        this(1, UNBOUNDED);
     }
 
     /**
@@ -77,16 +81,17 @@ public final class KvStateMachine implements StateMachine
      */
     public KvStateMachine(final long maxUsedBytes)
     {
-        this(maxUsedBytes, maxUsedBytes);
+        this(0, maxUsedBytes);
     }
 
-    private KvStateMachine(final long capacity, final long maxUsedBytes)
+    private KvStateMachine(final int stores, final long maxUsedBytes)
     {
         if (maxUsedBytes < 0)
         {
             throw new IllegalArgumentException("maxUsedBytes must not be negative: " + maxUsedBytes);
         }
-        this.capacity = capacity;
+        this.stores = stores;
+        this.capacity = 0 == stores ? maxUsedBytes : KvMemory.capacity(KvMemory.direct() / stores, 0);
         this.maxUsedBytes = maxUsedBytes;
     }
 
@@ -97,7 +102,26 @@ public final class KvStateMachine implements StateMachine
      */
     public static KvStateMachine oneOf(final int stores)
     {
-        return new KvStateMachine(KvMemory.capacity(KvMemory.direct(), stores), UNBOUNDED);
+        if (stores < 1)
+        {
+            throw new IllegalArgumentException("stores must be 1 or more: " + stores);
+        }
+        return new KvStateMachine(stores, UNBOUNDED);
+    }
+
+    @Override
+    public int maxReplyLength()
+    {
+        return KvCodec.MAX_REPLY_LENGTH;
+    }
+
+    @Override
+    public void onMemoryPlan(final int groups, final long nodeBytes)
+    {
+        if (stores > 0)
+        {
+            capacity = KvMemory.capacity(KvMemory.direct() / Math.max(stores, groups), nodeBytes);
+        }
     }
 
     @Override
@@ -157,6 +181,7 @@ public final class KvStateMachine implements StateMachine
             default -> throw new IllegalStateException("a decoded command has a known operation: " + command.op);
         }
         expiry.setTimer();
+        arena.compact(blocks);
     }
 
     /** Removes a key that has expired. */
@@ -215,10 +240,12 @@ public final class KvStateMachine implements StateMachine
         return snapshot;
     }
 
+    /** True, except while the old values that a snapshot still needs fill the memory. */
     @Override
     public boolean isAppliedDuringSnapshot()
     {
-        return true;
+        final KvTree kept = snapshot.kept();
+        return null == kept || 0 == kept.size() || KvMemory.hasRoom(arena.allocatedBytes(), capacity);
     }
 
     @Override
@@ -238,6 +265,7 @@ public final class KvStateMachine implements StateMachine
             public void onRecord(final DirectBuffer buffer, final int offset, final int length)
             {
                 snapshot.load(buffer, offset, length);
+                arena.compact(blocks);
             }
 
             @Override

@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * Each node has the first eight bytes of its keys, so that most steps of a search stay within the node. An inner node
  * has no copies of keys. It refers to the least record below each child, and is updated when the first slot of a leaf
- * changes.
+ * changes. An index has a number in place of these bytes, and so orders records by number, then by key.
  * <p>
  * Invariants: every node but the root has at least {@link KvNodes#MIN_COUNT} slots, an inner root two; all leaves have
  * the same depth. The order of records depends on the keys alone. The shape of the tree also depends on the history,
@@ -26,12 +26,15 @@ final class KvTree
     // Instead of a depth: the tree has changed since the last search.
     private static final int NOT_LOCATED = -1;
 
+    private static final DirectBuffer NO_KEY = new UnsafeBuffer(new byte[0]);
+
     private final KvArena arena;
     final KvNodes nodes;
     private final long[] pathNodes = new long[MAX_DEPTH];
     private final int[] pathSlots = new int[MAX_DEPTH];
     private int leafDepth = NOT_LOCATED;
     private boolean isFound;
+    private long locatedPrefix;
     private long root;
     private long size = 0;
     private long scanLeaf;
@@ -73,7 +76,28 @@ final class KvTree
      */
     long locate(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        final long prefix = KvRecord.prefix(key, keyOffset, keyLength);
+        return locate(KvRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength);
+    }
+
+    /** Looks for the key of a record. */
+    long locate(final long record)
+    {
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = KvArena.offset(record);
+        return locate(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+    }
+
+    /** Looks for the key of a record among those with a prefix. */
+    long locate(final long prefix, final long record)
+    {
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = KvArena.offset(record);
+        return locate(prefix, chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+    }
+
+    private long locate(final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        locatedPrefix = prefix;
         long node = root;
         int depth = 0;
         while (nodes.level(node) > 0)
@@ -99,10 +123,7 @@ final class KvTree
     void insert(final long record)
     {
         Invariant.check(leafDepth >= 0 && !isFound, "only a key located in vain is inserted");
-        final int recordOffset = KvArena.offset(record);
-        final UnsafeBuffer recordChunk = arena.chunk(record);
-        long prefix = KvRecord.prefix(
-            recordChunk, recordOffset + KvRecord.KEY_OFFSET, KvRecord.keyLength(recordChunk, recordOffset));
+        long prefix = locatedPrefix;
         long least = record;
         long child = KvArena.NULL;
         int depth = leafDepth;
@@ -199,6 +220,18 @@ final class KvTree
     long seek(final DirectBuffer key, final int keyOffset, final int keyLength, final boolean isAfter)
     {
         locate(key, keyOffset, keyLength);
+        return beginWalk(isAfter);
+    }
+
+    /** The first record whose prefix is not below the given one, unsigned; or {@link KvArena#NULL}. */
+    long seek(final long prefix)
+    {
+        locate(prefix, NO_KEY, 0, 0);
+        return beginWalk(false);
+    }
+
+    private long beginWalk(final boolean isAfter)
+    {
         scanLeaf = pathNodes[leafDepth];
         scanSlot = pathSlots[leafDepth] + (isFound && isAfter ? 1 : 0);
         return scanRecord();
@@ -209,6 +242,45 @@ final class KvTree
     {
         scanSlot++;
         return scanRecord();
+    }
+
+    /** A node was copied. Refers to the copy if the node belongs to this tree, and returns whether it does. */
+    boolean onNodeMoved(final long from, final long to)
+    {
+        if (from == root)
+        {
+            root = to;
+            return true;
+        }
+        final int depth = nodes.level(root) - nodes.level(from);
+        if (depth <= 0 || 0 == nodes.count(from))
+        {
+            return false;
+        }
+        locate(nodes.prefix(from, 0), nodes.record(from, 0));
+        leafDepth = NOT_LOCATED;
+        if (from != pathNodes[depth])
+        {
+            return false;
+        }
+        nodes.putChild(pathNodes[depth - 1], pathSlots[depth - 1], to);
+        long left = KvArena.NULL;
+        for (int i = 0; i < depth; i++)
+        {
+            if (pathSlots[i] > 0)
+            {
+                left = nodes.child(pathNodes[i], pathSlots[i] - 1);
+            }
+            else if (KvArena.NULL != left)
+            {
+                left = nodes.child(left, nodes.count(left) - 1);
+            }
+        }
+        if (KvArena.NULL != left)
+        {
+            nodes.putNext(left, to);
+        }
+        return true;
     }
 
     long root()

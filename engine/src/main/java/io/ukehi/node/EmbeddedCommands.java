@@ -65,11 +65,16 @@ final class EmbeddedCommands
         this.sessionId = sessionId;
         this.maxCommandLength = maxCommandLength;
         this.listener = listener;
-        // A message in the ring may have an eighth of its length.
-        final int least = 8 * (maxCommandLength + CommandEntryDecoder.BLOCK_LENGTH + BitUtil.CACHE_LINE_LENGTH);
-        final int length = BitUtil.findNextPositivePowerOfTwo(Math.max(ringLength, least));
+        final int length = ringLength(ringLength, maxCommandLength);
         this.ring = new ManyToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
             length + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
+    }
+
+    /** Length of the ring in bytes. A message in it may have an eighth of that. */
+    static int ringLength(final int wanted, final int maxCommandLength)
+    {
+        final int least = 8 * (maxCommandLength + CommandEntryDecoder.BLOCK_LENGTH + BitUtil.CACHE_LINE_LENGTH);
+        return BitUtil.findNextPositivePowerOfTwo(Math.max(wanted, least));
     }
 
     /** Length of the entry's payload for a command. */

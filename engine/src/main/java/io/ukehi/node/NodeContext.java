@@ -149,7 +149,10 @@ public final class NodeContext extends StorageSettings
     static final Setting<Long> SESSION_REPLY_LENGTH = ALL.size(
         SESSION_REPLY_LENGTH_PROP_NAME, SessionLimits.DEFAULT.replyBytesLimit(), 1024, 1 << 30);
 
-    /** Replies kept for a client until it confirms them; above it the node takes no command from it. */
+    /**
+     * Replies kept for a client until it confirms them; above it the node takes no command from it. Less if many
+     * clients share little memory.
+     */
     public NodeContext sessionReplyLength(final int value)
     {
         return set(SESSION_REPLY_LENGTH, value);
@@ -354,6 +357,8 @@ public final class NodeContext extends StorageSettings
         {
             printer.prefix("group " + groupId() + ": ");
         }
+        maxReplyLength(Math.max(maxReplyLength(), stateMachine.maxReplyLength()));
+        stateMachine.onMemoryPlan(groups(), NodeMemory.directLength(this));
         isConcluded = true;
         return this;
     }
@@ -387,7 +392,8 @@ public final class NodeContext extends StorageSettings
     {
         return new SessionLimits(
             sessionLimit(), Math.max(sessionTimeoutNs(), MIN_SESSION_TIMEOUT_NS),
-            sessionCommandLimit(), sessionReplyLength(), sessionInflightLength(), pushRetention());
+            sessionCommandLimit(), sessionReplyLength(), sessionInflightLength(), pushRetention(),
+            NodeMemory.keptRepliesLength(this));
     }
 
     ReplicaLimits replicaLimits()
@@ -425,7 +431,8 @@ public final class NodeContext extends StorageSettings
             .ipcIngress(ipcIngress())
             .sessionTimeoutNs(sessionTimeoutNs())
             .maxCommandLength(maxCommandLength())
-            .maxReplyLength(maxReplyLength());
+            .maxReplyLength(maxReplyLength())
+            .replyQueuesLength(NodeMemory.replyQueuesLength(this));
     }
 
     /** Sets the directory that the node really uses for its media driver. It may differ from the default. */

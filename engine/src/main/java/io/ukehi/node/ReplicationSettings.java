@@ -108,7 +108,11 @@ abstract sealed class ReplicationSettings extends MemberSettings permits Storage
     public static final String READ_LEASE_PROP_NAME = "ukehi.read.lease";
     static final Setting<Boolean> READ_LEASE = ALL.flag(READ_LEASE_PROP_NAME, false);
 
-    /** The leader answers lease reads without asking the others. Correct only while clocks run alike. */
+    /**
+     * The leader answers lease reads without asking the others. Correct only while clocks run alike. A suspended
+     * machine notices it by its wall clock. Do not use leases where both clocks can stand still, as in a paused virtual
+     * machine.
+     */
     public NodeContext readLease(final boolean value)
     {
         return set(READ_LEASE, value);
@@ -155,7 +159,7 @@ abstract sealed class ReplicationSettings extends MemberSettings permits Storage
     static final Setting<Long> MAX_REPLY_LENGTH = ALL.size(
         MAX_REPLY_LENGTH_PROP_NAME, MAX_LENGTH_DEFAULT, 0, MAX_LENGTH);
 
-    /** Longest reply of the state machine. */
+    /** Longest reply or message of the state machine, unless it needs more: the built-in store has 1023k. */
     public NodeContext maxReplyLength(final int value)
     {
         return set(MAX_REPLY_LENGTH, value);

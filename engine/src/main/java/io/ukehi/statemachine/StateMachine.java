@@ -29,6 +29,26 @@ public interface StateMachine
     }
 
     /**
+     * Bytes of the longest reply or message that this state machine can make; 0 if it does not say. A node allows this
+     * length even if {@code ukehi.max.reply.length} is lower. The thread that launches the node calls it.
+     */
+    default int maxReplyLength()
+    {
+        return 0;
+    }
+
+    /**
+     * Tells who else needs the direct memory of this process. The thread that launches the node calls it once, before
+     * {@link #stateCapacity()}.
+     *
+     * @param groups    of this member, each with a node and a state machine; 1 or more.
+     * @param nodeBytes of direct memory that each node needs with its settings, for queues and messages to clients.
+     */
+    default void onMemoryPlan(final int groups, final long nodeBytes)
+    {
+    }
+
+    /**
      * Bytes of state for which this replica has memory, as the state machine counts them. Called once, before {@link
      * #onStart()}. The members exchange the values and agree on a limit: see {@link #onStateLimit}.
      *
@@ -166,6 +186,9 @@ public interface StateMachine
      * Whether commands may be applied while a {@link SnapshotTask} writes the frozen state. If not, commands wait until
      * it has ended. So that no client waits, the leader then takes no snapshots; after a while it hands over leadership
      * and takes one as a follower. Clients wait only if no other member can lead.
+     * <p>
+     * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks at least
+     * after each MiB of commands. It then writes the rest at full speed, and commands wait while the answer is false.
      */
     default boolean isAppliedDuringSnapshot()
     {

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.Invariant;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -74,52 +71,6 @@ class KvArenaTest
             }
         }
         assertTrue(arena.capacity() <= 8L << 20, "grown to " + arena.capacity());
-    }
-
-    /** A store whose values all grow frees blocks that are too short for what comes next. */
-    @Test
-    void shouldJoinFreeBlocksWhenThereIsNoMoreMemory()
-    {
-        final int[] chunksLeft = {8};
-        final KvArena small = new KvArena(length ->
-        {
-            if (0 == chunksLeft[0])
-            {
-                throw new OutOfMemoryError("as the test wants it");
-            }
-            chunksLeft[0]--;
-            return ByteBuffer.allocateDirect(length);
-        });
-        final int total = 6 << 20;
-        List<Long> blocks = new ArrayList<>();
-        int freedLength = 0;
-        for (int length = 1000; length < KvArena.MAX_BLOCK_LENGTH / 2; length += length / 4)
-        {
-            final List<Long> grown = new ArrayList<>();
-            for (int i = 0; i < total / length; i++)
-            {
-                if (i < blocks.size())
-                {
-                    small.free(blocks.get(i), freedLength);
-                }
-                grown.add(small.allocate(length));
-                small.chunk(grown.get(i)).setMemory(KvArena.offset(grown.get(i)), length, (byte)-1);
-            }
-            for (int i = total / length; i < blocks.size(); i++)
-            {
-                small.free(blocks.get(i), freedLength);
-            }
-            blocks = grown;
-            freedLength = length;
-        }
-        assertThrows(OutOfMemoryError.class, () ->
-        {
-            for (int i = 0; i < 16; i++)
-            {
-                small.allocate(KvArena.MAX_BLOCK_LENGTH);
-            }
-        });
-        small.close();
     }
 
     @Test

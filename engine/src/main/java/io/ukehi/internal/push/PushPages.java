@@ -1,20 +1,22 @@
 package io.ukehi.internal.push;
 
 import io.ukehi.internal.Invariant;
-import java.util.Arrays;
+import java.util.ArrayDeque;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Messages one after the other, in pages of equal length off heap. A message is in one page, so it can be sent and
  * written from there. Its position never changes and is never used again.
  * <pre>
- *   | released | held for a snapshot |  kept messages  | free, then new pages
- *              held                  head              tail
+ *   | released | held for a snapshot | released |  kept messages  | free, then new pages
+ *              heldFrom              heldTo     head              tail
  * </pre>
  * A snapshot reads messages where they are. Pages that it still needs are kept after their messages are dropped, and
  * new messages go to other pages meanwhile. Pages are used again, so nothing is allocated once there are enough.
+ * Pages above the planned direct memory, which only a snapshot can make necessary, are on the heap.
  */
 final class PushPages
 {
@@ -29,13 +31,17 @@ final class PushPages
 
     private final int pageBits;
     private final int pageLength;
-    private UnsafeBuffer[] pages = new UnsafeBuffer[4];
-    private UnsafeBuffer[] spares = new UnsafeBuffer[4];
-    private int spareCount;
+    private final Long2ObjectHashMap<UnsafeBuffer> pages = new Long2ObjectHashMap<>();
+    private final ArrayDeque<UnsafeBuffer> spares = new ArrayDeque<>();
+    /** Pages before this one have no kept messages. */
     private long firstPage;
     private long head;
     private long tail;
-    private long held = Long.MAX_VALUE;
+    /** Numbers of the pages that a snapshot needs, the second exclusive. */
+    private long heldFrom;
+    private long heldTo;
+    private long directLimit = Long.MAX_VALUE;
+    private long allocated;
 
     /** @param pageLength a power of two. */
     PushPages(final int pageLength)
@@ -64,7 +70,7 @@ final class PushPages
     /** The page of a position. */
     UnsafeBuffer page(final long position)
     {
-        return pages[slot(position >>> pageBits)];
+        return pages.get(position >>> pageBits);
     }
 
     /** The offset of a position in its page. */
@@ -91,7 +97,7 @@ final class PushPages
         }
         if (0 == offset(tail))
         {
-            addPage(tail >>> pageBits);
+            pages.put(tail >>> pageBits, spares.isEmpty() ? newPage() : spares.pop());
         }
         final long position = tail;
         tail += room;
@@ -130,54 +136,56 @@ final class PushPages
         release();
     }
 
-    /** Keeps all pages from a position on; {@link Long#MAX_VALUE} for none but those with messages. */
-    void hold(final long position)
+    /** Sets how many bytes of pages may be in direct memory. */
+    void directLimit(final long bytes)
     {
-        held = position;
-        release();
+        directLimit = bytes;
+    }
+
+    /** Holds the pages of the present messages, also after these are dropped. */
+    void hold()
+    {
+        heldFrom = firstPage;
+        heldTo = (tail >>> pageBits) + 1;
+    }
+
+    /** No longer holds the pages before a position; {@link Long#MAX_VALUE} for all. */
+    void holdFrom(final long position)
+    {
+        for (; heldFrom < Math.min(heldTo, position >>> pageBits); heldFrom++)
+        {
+            if (heldFrom < firstPage)
+            {
+                addSpare(heldFrom);
+            }
+        }
     }
 
     private void release()
     {
         // The page of the tail is kept, because the next message may go there.
-        final long firstNeeded = Math.min(head, held) >>> pageBits;
-        while (firstPage < firstNeeded)
+        for (; firstPage < head >>> pageBits; firstPage++)
         {
-            final int slot = slot(firstPage++);
-            if (null != pages[slot])
+            if (firstPage < heldFrom || firstPage >= heldTo)
             {
-                addSpare(pages[slot]);
-                pages[slot] = null;
+                addSpare(firstPage);
             }
         }
     }
 
-    private void addSpare(final UnsafeBuffer page)
+    private void addSpare(final long number)
     {
-        if (spareCount == spares.length)
+        final UnsafeBuffer page = pages.remove(number);
+        if (null != page)
         {
-            spares = Arrays.copyOf(spares, 2 * spareCount);
+            spares.push(page);
         }
-        spares[spareCount++] = page;
     }
 
-    private void addPage(final long number)
+    private UnsafeBuffer newPage()
     {
-        while (number - firstPage >= pages.length)
-        {
-            final UnsafeBuffer[] larger = new UnsafeBuffer[2 * pages.length];
-            for (long page = firstPage; page < firstPage + pages.length; page++)
-            {
-                larger[(int)page & larger.length - 1] = pages[slot(page)];
-            }
-            pages = larger;
-        }
-        pages[slot(number)] = spareCount > 0 ?
-            spares[--spareCount] : new UnsafeBuffer(BufferUtil.allocateDirectAligned(pageLength, Long.BYTES));
-    }
-
-    private int slot(final long page)
-    {
-        return (int)page & pages.length - 1;
+        allocated += pageLength;
+        return allocated > directLimit ? new UnsafeBuffer(new byte[pageLength]) :
+            new UnsafeBuffer(BufferUtil.allocateDirectAligned(pageLength, Long.BYTES));
     }
 }

@@ -33,7 +33,7 @@ final class PushSnapshot implements SnapshotTask
         pages = pushes.pages;
         position = pages.head();
         end = pages.tail();
-        pages.hold(position);
+        pages.hold();
         streams = new UnsafeBuffer(new byte[STREAMS_HEADER_LENGTH + pushes.streams.size() * STREAM_LENGTH]);
         streams.putInt(0, STREAMS, LITTLE_ENDIAN);
         streams.putInt(Integer.BYTES, pushes.limit(), LITTLE_ENDIAN);
@@ -67,7 +67,7 @@ final class PushSnapshot implements SnapshotTask
                 return false;
             }
             position = pages.after(position);
-            pages.hold(position);
+            pages.holdFrom(position);
         }
         return true;
     }
@@ -75,6 +75,6 @@ final class PushSnapshot implements SnapshotTask
     @Override
     public void close()
     {
-        pages.hold(Long.MAX_VALUE);
+        pages.holdFrom(Long.MAX_VALUE);
     }
 }

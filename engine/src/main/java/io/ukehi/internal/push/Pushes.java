@@ -56,14 +56,27 @@ public final class Pushes
     Pushes(final int maxLength, final int minPageLength)
     {
         this.maxLength = Math.min(maxLength, MAX_LENGTH);
-        this.pages = new PushPages(Math.max(
-            minPageLength, BitUtil.findNextPositivePowerOfTwo(PushMessage.HEADER_LENGTH + this.maxLength)));
+        this.pages = new PushPages(pageLength(maxLength, minPageLength));
+        limit(LIMIT_DEFAULT);
+    }
+
+    private static int pageLength(final int maxLength, final int minPageLength)
+    {
+        return BitUtil.findNextPositivePowerOfTwo(
+            Math.max(minPageLength, PushMessage.HEADER_LENGTH + Math.min(maxLength, MAX_LENGTH)));
+    }
+
+    /** Most bytes of direct memory for messages within a limit. Headers or unused ends may take half of the pages. */
+    public static long directLength(final int limit, final int maxLength)
+    {
+        return 2L * limit + 2L * pageLength(maxLength, MIN_PAGE_LENGTH);
     }
 
     /** Sets the limit of kept messages in bytes. It counts from the next message on. */
     public void limit(final int newLimit)
     {
         limit = Math.max(0, newLimit);
+        pages.directLimit(directLength(limit, maxLength));
     }
 
     /** The limit of kept messages in bytes. */
@@ -256,7 +269,7 @@ public final class Pushes
         streams.clear();
         sessions.clear();
         topics.clear();
-        limit = LIMIT_DEFAULT;
+        limit(LIMIT_DEFAULT);
         keptBytes = 0;
         digest = 0;
         droppedIndex = 0;

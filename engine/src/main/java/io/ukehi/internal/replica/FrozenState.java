@@ -3,7 +3,6 @@ package io.ukehi.internal.replica;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.log.StorageException;
 import io.ukehi.statemachine.SnapshotTask;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -21,7 +20,7 @@ final class FrozenState
     private final CommandApplier applier;
     private final RecordWriter writer;
     private final SnapshotTask task;
-    private final ExpandableArrayBuffer sessions;
+    private final UnsafeBuffer sessions;
     private final int sessionsLength;
     /** Null if there are none. */
     private final SnapshotTask timers;
@@ -33,22 +32,28 @@ final class FrozenState
 
     /**
      * @param task     of the state machine.
-     * @param sessions memory for the table of sessions, which nothing else uses meanwhile.
+     * @param sessions memory for the table of sessions, which nothing else uses meanwhile; enlarged if necessary.
      */
     FrozenState(
         final CommandApplier applier,
         final RecordWriter writer,
         final SnapshotTask task,
-        final ExpandableArrayBuffer sessions)
+        final UnsafeBuffer sessions)
     {
         this.applier = applier;
         this.writer = writer;
         this.task = task;
         this.sessions = sessions;
+        final int maxLength = applier.sessions().maxEncodedLength();
+        if (maxLength > sessions.capacity())
+        {
+            sessions.wrap(new byte[maxLength]);
+        }
         this.sessionsLength = applier.sessions().writeTo(sessions, 0);
         this.timers = applier.timers().freeze();
         this.pushes = applier.pushes().freeze();
         writer.kind(kind);
+        applier.frozen(true);
     }
 
     /** Writes records until the writer has no room for more in this cycle. Returns whether the last one is written. */
@@ -122,6 +127,7 @@ final class FrozenState
     /** Releases what is frozen. Once. */
     void close()
     {
+        applier.frozen(false);
         task.close();
         if (null != timers)
         {

@@ -13,7 +13,6 @@ import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.SnapshotTask;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -36,6 +35,10 @@ final class ReplicaSnapshots
     /** Slices that may follow one another without a pause. */
     private static final int BURST_SLICES = 4;
 
+    /** A longer copy of the sessions is not kept for the next snapshot. */
+    private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
+    private static final byte[] NO_BYTES = new byte[0];
+
     private final SnapshotStore store;
     private final SnapshotPolicy policy;
     private final RaftLog log;
@@ -52,8 +55,10 @@ final class ReplicaSnapshots
     private RecordWriter writer;
     private FrozenState frozen;
     private SnapshotManifest manifest;
-    private final ExpandableArrayBuffer sessions = new ExpandableArrayBuffer();
+    private final UnsafeBuffer sessions = new UnsafeBuffer(NO_BYTES);
     private long turnNs;
+    /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
+    private boolean isUrgent;
 
     /** Sends and receives snapshots for the rules. */
     final SnapshotExchange exchange;
@@ -277,6 +282,7 @@ final class ReplicaSnapshots
             return 1;
         }
         turnNs = nowNs;
+        isUrgent = false;
         if (applier.isAppliedDuringSnapshot())
         {
             turnNs += schedule.turnNs(raft, expectedLength(task));
@@ -326,7 +332,8 @@ final class ReplicaSnapshots
     /** Bytes that may be written in this cycle. There is no limit if commands wait for the end of the snapshot. */
     private int sliceLength(final long nowNs)
     {
-        if (!applier.isAppliedDuringSnapshot())
+        isUrgent |= !applier.isAppliedDuringSnapshot();
+        if (isUrgent)
         {
             return policy.sliceLength();
         }
@@ -341,6 +348,10 @@ final class ReplicaSnapshots
         frozen = null;
         writer = null;
         manifest = null;
+        if (sessions.capacity() > MAX_KEPT_LENGTH)
+        {
+            sessions.wrap(NO_BYTES);
+        }
     }
 
     private void onEnded(final Raft raft)

@@ -48,7 +48,7 @@ public final class SessionGate
     /** Result of {@link #propose}: the session has reached its limit of open commands; send this one again later. */
     public static final long SESSION_BUSY = -19;
 
-    /** Result of {@link #open}: the limit of sessions is reached. */
+    /** Result of {@link #open}: the limit of sessions is reached, or that of their memory. */
     public static final long SESSION_LIMIT = -20;
 
     /** Result of {@link #propose}: the numbers in the command are invalid. */
@@ -94,6 +94,7 @@ public final class SessionGate
         this.listener = listener;
         this.limits = limits;
         this.isRecovering = isRecovering;
+        sessions.memory().limit(limits.keptRepliesBytes());
     }
 
     /** Length of the entry's payload for a command of a session. */
@@ -130,7 +131,7 @@ public final class SessionGate
             opensTerm = raft.term();
             opensUnderWay = 0;
         }
-        if (sessions.count() + opensUnderWay >= limits.sessionLimit())
+        if (sessions.count() + opensUnderWay >= limits.sessionLimit() || !hasMemoryForSession())
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
             return SESSION_LIMIT;
@@ -140,11 +141,17 @@ public final class SessionGate
             .timeoutNs(limits.timeoutNs())
             .sessionLimit(limits.sessionLimit())
             .replyLimit(limits.replyLimit())
-            .replyBytesLimit(limits.replyBytesLimit())
+            .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensUnderWay))
             .pushRetention(limits.pushRetention());
         final long index = raft.propose(EntryType.SESSION_OPEN, entry, 0, SessionOpenEntryEncoder.BLOCK_LENGTH);
         opensUnderWay += index > 0 ? 1 : 0;
         return index;
+    }
+
+    /** New clients are refused before those with a session have to wait. */
+    private boolean hasMemoryForSession()
+    {
+        return sessions.memory().keptBytes() < limits.keptRepliesBytes() - limits.keptRepliesBytes() / 8;
     }
 
     /** The entry of a requested session is applied. */
@@ -250,6 +257,10 @@ public final class SessionGate
         if (!pending.hasRoom(length) || isGreedy(session, sequence, bytesUnderWay))
         {
             return RaftLog.BACK_PRESSURED;
+        }
+        if (sessions.memory().isFull() && !sessions.memory().isRelievedBy(session, firstUnanswered))
+        {
+            return SESSION_BUSY;
         }
         final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
         if (index > 0)

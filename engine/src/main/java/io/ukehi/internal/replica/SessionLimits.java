@@ -13,10 +13,11 @@ import io.ukehi.internal.push.Pushes;
  * @param inflightBytes   bytes of a session's commands that may be proposed and not applied; 1 or more. A single
  *                        command may be longer.
  * @param pushRetention   bytes of messages to all clients that are kept, 0 or more.
+ * @param keptRepliesBytes heap of this member for the kept replies of all sessions; not in any entry.
  */
 public record SessionLimits(
     int sessionLimit, long timeoutNs, int replyLimit, int replyBytesLimit, int inflightBytes,
-    int pushRetention)
+    int pushRetention, long keptRepliesBytes)
 {
     /** The defaults. */
     public static final SessionLimits DEFAULT =
@@ -30,5 +31,16 @@ public record SessionLimits(
         final int inflightBytes)
     {
         this(sessionLimit, timeoutNs, replyLimit, replyBytesLimit, inflightBytes, Pushes.LIMIT_DEFAULT);
+    }
+
+    public SessionLimits(
+        final int sessionLimit,
+        final long timeoutNs,
+        final int replyLimit,
+        final int replyBytesLimit,
+        final int inflightBytes,
+        final int pushRetention)
+    {
+        this(sessionLimit, timeoutNs, replyLimit, replyBytesLimit, inflightBytes, pushRetention, Long.MAX_VALUE);
     }
 }

@@ -6,8 +6,8 @@ import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.statemachine.SnapshotLoader;
+import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Replaces the state by that of a snapshot, slice by slice. Nothing may be applied meanwhile. Duty-cycle thread. */
@@ -22,7 +22,8 @@ final class StateLoad
     private final SnapshotLoader loader;
     private final SnapshotLoader pushes;
     private final RecordReader reader;
-    private final ExpandableArrayBuffer sessions = new ExpandableArrayBuffer();
+    /** A buffer that grows would need a multiple of their memory. */
+    private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
     private int sessionsLength;
 
     StateLoad(final CommandApplier applier, final SnapshotInput input)
@@ -70,7 +71,8 @@ final class StateLoad
         }
         else if (RecordWriter.SESSIONS == kind)
         {
-            sessions.putBytes(sessionsLength, buffer, offset, length);
+            sessionPieces.add(new byte[length]);
+            buffer.getBytes(offset, sessionPieces.getLast());
             sessionsLength += length;
         }
         else if (RecordWriter.TIMERS == kind)
@@ -101,7 +103,7 @@ final class StateLoad
             throw applier.failure("SnapshotLoader.onEnd", thrown);
         }
         pushes.onEnd();
-        applier.sessions().readFrom(sessions, 0, sessionsLength);
+        loadSessions();
         applier.agreements().applyStateLimit(agreed);
         applier.restore(loaded.index(), loaded.term(), loaded.token(), loaded.clusterTimeNs());
         if (loaded.stateDigest() != applier.stateDigest())
@@ -110,6 +112,17 @@ final class StateLoad
                 loaded.stateDigest() + ", the state made from it " + applier.stateDigest());
         }
         return loaded;
+    }
+
+    private void loadSessions()
+    {
+        applier.sessions().clear();
+        final UnsafeBuffer sessions = new UnsafeBuffer(new byte[sessionsLength]);
+        for (int at = 0; at < sessionsLength; at += sessionPieces.remove().length)
+        {
+            sessions.putBytes(at, sessionPieces.element());
+        }
+        applier.sessions().readFrom(sessions, 0, sessionsLength);
     }
 
     /** Progress in percent. */

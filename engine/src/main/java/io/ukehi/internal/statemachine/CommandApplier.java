@@ -72,6 +72,7 @@ public final class CommandApplier
     private final Agreements agreements;
     private boolean started = false;
     private boolean isWaitingForRepair;
+    private boolean isFrozen;
     /** Timers that may still fire in this call of {@link #apply}. */
     private int timersLeft;
 
@@ -136,6 +137,12 @@ public final class CommandApplier
     public SnapshotTask freeze()
     {
         return state.get("onTakeSnapshot", state.stateMachine::onTakeSnapshot);
+    }
+
+    /** Tells whether a frozen state is being written, for which the state machine may want commands to wait. */
+    public void frozen(final boolean isWritten)
+    {
+        isFrozen = isWritten;
     }
 
     /** Whether commands may be applied while a frozen state is written. */
@@ -210,6 +217,10 @@ public final class CommandApplier
         while (state.index < toIndex && !isWaitingForRepair && timersLeft > 0)
         {
             applyRun(toIndex);
+            if (isFrozen && !isAppliedDuringSnapshot())
+            {
+                break;
+            }
         }
         state.isBlocked = false;
         return (int)(state.index - fromIndex);

@@ -70,6 +70,24 @@ final class ReplyCache
         return total - released;
     }
 
+    /** Length of the replies from a sequence on, with their headers. */
+    long keptBytesFrom(final long sequence)
+    {
+        return bytesFrom(sequence) + REPLY_OFFSET * Math.max(0, ring.next() - Math.max(sequence, ring.first()));
+    }
+
+    /** Bytes of heap for replies. Differs between replicas. */
+    int memoryBytes()
+    {
+        return ring.capacity();
+    }
+
+    /** Gives up memory that the kept replies do not need. */
+    void trim()
+    {
+        ring.trim(INITIAL_CAPACITY);
+    }
+
     boolean contains(final long sequence)
     {
         return sequence >= ring.first() && sequence < ring.next();

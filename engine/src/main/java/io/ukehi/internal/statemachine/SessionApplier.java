@@ -185,6 +185,7 @@ final class SessionApplier
             state.onCommandSkipped();
             listener.onNotTaken(session, sequence);
         }
+        sessions.memory().onChanged(session);
     }
 
     private void onRepeated(final SessionState session, final long sequence)

@@ -23,7 +23,10 @@ public final class SessionState
     private final long timeoutNs;
     private final int replyLimit;
     private final int replyBytesLimit;
-    private final ReplyCache replies = new ReplyCache();
+    final ReplyCache replies = new ReplyCache();
+    // What ReplyMemory has counted for this session.
+    long countedKeptBytes;
+    int countedMemoryBytes;
     private long lastActiveNs;
     private long lastSequence;
     private long firstUnanswered = 1;
@@ -266,6 +269,7 @@ public final class SessionState
             final int offset = in.skip(length);
             session.onApplied(session.lastSequence + 1, index, token, in.buffer(), offset, length);
         }
+        session.replies.trim();
         return session;
     }
 }

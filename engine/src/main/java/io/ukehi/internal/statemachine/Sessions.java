@@ -29,12 +29,14 @@ public final class Sessions
     public static final long MAX_STEP_NS = 500_000_000L;
 
     private static final int HEAD_LENGTH = 3 * Long.BYTES;
+    private static final int SESSION_LENGTH = 6 * Long.BYTES + 2 * Integer.BYTES;
     private static final int MAX_REPLY_LIMIT = 64 * 1024;
 
     private final Long2ObjectHashMap<SessionState> byId = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<SessionState> byClientId = new Long2ObjectHashMap<>();
     /** Ordered by id, so that every replica visits them in the same order. */
     private final ArrayList<SessionState> all = new ArrayList<>();
+    private final ReplyMemory memory = new ReplyMemory(all);
     /** The one asked for last, because commands of a session come in runs; null if there is none. */
     private SessionState latest;
     private long timeNs;
@@ -45,6 +47,12 @@ public final class Sessions
 
     Sessions()
     {
+    }
+
+    /** The memory of the replies that the sessions keep. */
+    public ReplyMemory memory()
+    {
+        return memory;
     }
 
     /** Number of sessions. */
@@ -158,6 +166,7 @@ public final class Sessions
         Invariant.check(all.isEmpty() || all.get(all.size() - 1).id() < session.id(),
             "ids of sessions rise", session.id());
         all.add(session);
+        memory.onChanged(session);
         byId.put(session.id(), session);
         byClientId.put(session.clientId(), session);
         earliestExpiryNs = Math.min(earliestExpiryNs, session.lastActiveNs() + session.timeoutNs());
@@ -172,6 +181,7 @@ public final class Sessions
         {
             byClientId.remove(session.clientId());
             all.remove(session);
+            memory.onRemoved(session);
         }
         return session;
     }
@@ -197,6 +207,12 @@ public final class Sessions
             digest = SessionState.mix(digest, all.get(i).digest());
         }
         return digest;
+    }
+
+    /** Bytes that are enough for {@link #writeTo}. */
+    public int maxEncodedLength()
+    {
+        return Math.toIntExact(HEAD_LENGTH + (long)all.size() * SESSION_LENGTH + memory.keptBytes());
     }
 
     /**
@@ -250,11 +266,13 @@ public final class Sessions
         }
     }
 
-    private void clear()
+    /** Drops all sessions, so that their memory is free for those of a snapshot. */
+    public void clear()
     {
         latest = null;
         byId.clear();
         byClientId.clear();
+        all.forEach(memory::onRemoved);
         all.clear();
         earliestExpiryNs = Long.MAX_VALUE;
     }

@@ -156,6 +156,11 @@ final class ClientConnection
             at += ClientMessageEncoder.REPLY_HEAD_LENGTH;
         }
         encoder.putReply(queue.buffer(), at, correlationId, code, index, token, payload, offset, length);
+        if (recordLength > egress.maxPayloadLength())
+        {
+            // Nothing can join it, and other clients may need the memory in this cycle.
+            sendQueued(encoder);
+        }
         return true;
     }
 

@@ -50,6 +50,7 @@ final class ClientConnections implements AutoCloseable
     /** Clients in the order in which they came. Some may still be half-open; others are connected or have gone. */
     private final ArrayDeque<ClientConnection> newcomers;
     private final ArrayDeque<ClientReplyQueue> freeQueues = new ArrayDeque<>();
+    private final ClientReplyQueue.Budget queueBudget;
     /** Whether the members are known, so that clients can be told. */
     private boolean hasMembers;
     private ConnectCode connectCode = ConnectCode.RECOVERING;
@@ -76,6 +77,7 @@ final class ClientConnections implements AutoCloseable
         this.encoder = encoder;
         this.drops = drops;
         this.budget = new OpenBudget(config.sessionLimit + OPEN_SLACK, OPENS_PER_SECOND, config.roomToOpen);
+        this.queueBudget = new ClientReplyQueue.Budget(config.replyQueuesLength);
         this.tickNs = Math.max(1, config.sessionTimeoutNs / TICKS);
         this.halfOpenTimeNs = Math.min(HALF_OPEN_TIME_NS, config.sessionTimeoutNs / 4);
         this.all = new ArrayList<>(config.sessionLimit);
@@ -229,7 +231,7 @@ final class ClientConnections implements AutoCloseable
     private ClientConnection open(final long clientId, final String channel, final int streamId)
     {
         final ClientReplyQueue queue =
-            freeQueues.isEmpty() ? new ClientReplyQueue(config.replyQueueLength) : freeQueues.pop();
+            freeQueues.isEmpty() ? new ClientReplyQueue(config.replyQueueLength, queueBudget) : freeQueues.pop();
         final ClientConnection connection = new ClientConnection(
             clientId, new AsyncPublication(aeron, channel, streamId), queue, nowNs);
         halfOpen++;
@@ -406,9 +408,6 @@ final class ClientConnections implements AutoCloseable
         }
         busy.clear();
         newcomers.clear();
-        while (!freeQueues.isEmpty())
-        {
-            freeQueues.pop().free();
-        }
+        freeQueues.clear();
     }
 }

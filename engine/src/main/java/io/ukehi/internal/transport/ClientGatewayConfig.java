@@ -33,6 +33,7 @@ public final class ClientGatewayConfig
     int maxCommandLength = 1024 * 1024;
     int maxReplyLength = 1024 * 1024;
     int replyQueueLength;
+    long replyQueuesLength = Long.MAX_VALUE;
     int statusChannelLimit = 8;
     private int halfOpenLimit = 16;
     BooleanSupplier roomToOpen = () -> true;
@@ -119,6 +120,13 @@ public final class ClientGatewayConfig
         return this;
     }
 
+    /** Most memory for unread replies of all clients together; at least that of four. */
+    public ClientGatewayConfig replyQueuesLength(final long length)
+    {
+        replyQueuesLength = length;
+        return this;
+    }
+
     /** Greatest number of publications to clients without a connection. */
     public ClientGatewayConfig statusChannelLimit(final int limit)
     {
@@ -166,6 +174,7 @@ public final class ClientGatewayConfig
         final int longestRecord = ClientReplyQueue.recordLength(maxReplyMessageLength());
         replyQueueLength = BitUtil.align(
             Math.max(longestRecord, 0 == replyQueueLength ? MIN_REPLY_QUEUE_LENGTH : replyQueueLength), Long.BYTES);
+        replyQueuesLength = Math.max(replyQueuesLength, 4L * replyQueueLength);
         return this;
     }
 }

@@ -28,6 +28,9 @@ final class ClientIngress implements AutoCloseable
     /** A smaller share would not be worth the switch to another client. */
     private static final int MIN_SHARE = 4;
 
+    /** A client keeps the memory in which its message was assembled only within its share of this many bytes. */
+    private static final int KEPT_LENGTH = 4 * 1024 * 1024;
+
     private final MessageHandler handler;
     private final int maxMessageLength;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
@@ -101,7 +104,12 @@ final class ClientIngress implements AutoCloseable
         }
         try
         {
-            return handler.onMessage(buffer, offset, length);
+            final Action action = handler.onMessage(buffer, offset, length);
+            if (Action.ABORT != action && (long)length * subscription.imageCount() > KEPT_LENGTH)
+            {
+                assembler.freeSessionBuffer(header.sessionId());
+            }
+            return action;
         }
         catch (final Throwable thrown)
         {

@@ -1,9 +1,7 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.internal.Invariant;
-import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -11,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Messages that a client has not read yet, in order. Each new reply is added to the last message while there is room.
  * <p>
  * The memory begins small and doubles, up to a limit, when a client reads too slowly. So an idle client needs very
- * little.
+ * little. All queues of a node share a {@link Budget} for that.
  * <p>
  * A record is a length and the message. It begins at a multiple of eight and is in one piece, so that it can be sent
  * from here. If the end of the buffer is too short for a record, the queue continues at the beginning and remembers
@@ -20,10 +18,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   not wrapped              wrapped
  *   |    [head..tail)    |   |[0..tail)     [head..end)   |
  * </pre>
- * An empty queue has room for any record up to its limit. Belongs to the duty-cycle thread.
+ * An empty queue has room for any record up to its limit, if the budget has. Belongs to the duty-cycle thread.
  */
 final class ClientReplyQueue
 {
+    /** Bytes of heap by which queues may grow. Above half of it a queue shrinks as soon as it is empty. */
+    static final class Budget
+    {
+        private final long limit;
+        private long used;
+
+        Budget(final long limit)
+        {
+            this.limit = limit;
+        }
+    }
+
     /** There is no room, or no message that may grow. */
     static final int NONE = -1;
 
@@ -32,6 +42,8 @@ final class ClientReplyQueue
     private static final int INITIAL_CAPACITY = 16 * 1024;
 
     private final UnsafeBuffer buffer;
+    private final byte[] initial;
+    private final Budget budget;
     private final int maxCapacity;
     private int capacity;
     private int head;
@@ -44,19 +56,21 @@ final class ClientReplyQueue
     private int openLength;
 
     /** @param maxCapacity in bytes, a multiple of eight. */
-    ClientReplyQueue(final int maxCapacity)
+    ClientReplyQueue(final int maxCapacity, final Budget budget)
     {
-        this(Math.min(INITIAL_CAPACITY, maxCapacity), maxCapacity);
+        this(Math.min(INITIAL_CAPACITY, maxCapacity), maxCapacity, budget);
     }
 
-    ClientReplyQueue(final int initialCapacity, final int maxCapacity)
+    ClientReplyQueue(final int initialCapacity, final int maxCapacity, final Budget budget)
     {
         Invariant.check(maxCapacity > 0 && BitUtil.isAligned(maxCapacity, ALIGNMENT), "a queue's limit", maxCapacity);
         Invariant.check(initialCapacity > 0 && BitUtil.isAligned(initialCapacity, ALIGNMENT) &&
             initialCapacity <= maxCapacity, "a queue begins within its limit", initialCapacity, maxCapacity);
         this.maxCapacity = maxCapacity;
         this.capacity = initialCapacity;
-        this.buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(initialCapacity));
+        this.budget = budget;
+        this.initial = new byte[initialCapacity];
+        this.buffer = new UnsafeBuffer(initial);
     }
 
     /** Bytes that a message takes. */
@@ -76,12 +90,12 @@ final class ClientReplyQueue
         tail = 0;
         isWrapped = false;
         open = NONE;
-    }
-
-    /** Frees the memory. The queue must not be used again. */
-    void free()
-    {
-        BufferUtil.free(buffer);
+        if (budget.used > budget.limit / 2)
+        {
+            budget.used -= capacity - initial.length;
+            capacity = initial.length;
+            buffer.wrap(initial);
+        }
     }
 
     /**
@@ -140,12 +154,14 @@ final class ClientReplyQueue
     {
         final int oldLength = (isWrapped ? end : tail) - head;
         final int length = oldLength + (isWrapped ? tail : 0);
-        if (capacity == maxCapacity || required > maxCapacity - length)
+        final int growth = (int)Math.min(maxCapacity, Math.max(2L * capacity, length + required)) - capacity;
+        if (0 == growth || required > maxCapacity - length || growth > budget.limit - budget.used)
         {
             return false;
         }
-        capacity = (int)Math.min(maxCapacity, Math.max(2L * capacity, length + required));
-        final ByteBuffer larger = ByteBuffer.allocateDirect(capacity);
+        budget.used += growth;
+        capacity += growth;
+        final byte[] larger = new byte[capacity];
         buffer.getBytes(head, larger, 0, oldLength);
         if (isWrapped)
         {
@@ -156,7 +172,6 @@ final class ClientReplyQueue
             // It is the newest record, and has moved with the others after the old part.
             open += isWrapped ? oldLength : -head;
         }
-        BufferUtil.free(buffer);
         buffer.wrap(larger);
         head = 0;
         tail = length;

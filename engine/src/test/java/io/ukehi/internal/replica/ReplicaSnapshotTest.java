@@ -459,4 +459,30 @@ class ReplicaSnapshotTest
             throw new AssertionError(reason);
         }
     }
+
+    @Test
+    void shouldLetCommandsWaitWhenOldValuesFillTheMemory()
+    {
+        final KvStateMachine small = new KvStateMachine(9000);
+        machine = small;
+        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 16);
+        start();
+        lead();
+        put(70);
+        replica.takeSnapshot();
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[512]);
+        int waits = 0;
+        for (int i = 69; i >= 0; i--)
+        {
+            final UnsafeBuffer key = new UnsafeBuffer(("key-" + i).getBytes(US_ASCII));
+            replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+            final boolean isFull = !small.isAppliedDuringSnapshot();
+            final long before = replica.appliedIndex();
+            cycle();
+            assertTrue(!isFull || before == replica.appliedIndex());
+            waits += isFull ? 1 : 0;
+        }
+        assertTrue(waits > 0);
+        settle();
+    }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +46,8 @@ class SessionGateTest
     private int pendingLimit = 100;
     private int pendingLength = 100_000;
     private long nowNs;
+    private int replyLength = Long.BYTES;
+    private SessionLimits limits = new SessionLimits(2, TIMEOUT, 4, 1000, 100);
     private Replica replica;
 
     /** Counts, answers with the count, and hears of sessions. */
@@ -57,8 +60,8 @@ class SessionGateTest
             final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
             final Reply reply)
         {
-            reply.buffer(Long.BYTES).putLong(0, ++count);
-            reply.length(Long.BYTES);
+            reply.buffer(replyLength).putLong(0, ++count);
+            reply.length(replyLength);
         }
 
         @Override
@@ -158,8 +161,8 @@ class SessionGateTest
         replica = new Replica(
             new RaftConfig().nodeId(1).members(1).initialCommitIndex(committed), log, hardState,
             DoubtStore.NONE, new RecordingSender(1), counter,
-            new ReplicaLimits(1000, pendingLimit, 1000, FencingToken.MAX_PART, new SessionLimits(
-                2, TIMEOUT, 4, 1000, 100), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, pendingLength),
+            new ReplicaLimits(1000, pendingLimit, 100_000, FencingToken.MAX_PART, limits,
+                ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, pendingLength),
             new Told());
         replica.start();
     }
@@ -398,5 +401,65 @@ class SessionGateTest
         final long last = log.lastIndex();
         pass(3_000);
         assertEquals(last, log.lastIndex(), "nothing to be kept, nothing written");
+    }
+
+    private long[] openWithMemory(final int count, final long bytes)
+    {
+        limits = new SessionLimits(100, TIMEOUT, 100, 4_000_000, 1000, 0, bytes);
+        replyLength = 100_000;
+        start(log.lastIndex());
+        awaitLeadership();
+        return LongStream.range(0, count).map(i -> open(ALICE + i)).toArray();
+    }
+
+    @Test
+    void shouldHoldBackClientsWhileKeptRepliesFillTheirMemory()
+    {
+        final long[] sessions = openWithMemory(20, 1_000_000);
+        for (int i = 0; i < sessions.length; i++)
+        {
+            assertEquals(i >= 10, SessionGate.SESSION_BUSY == propose(ALICE + i, sessions[i], 1, 1, 8));
+            cycle();
+        }
+        assertEquals(SessionGate.SESSION_LIMIT, replica.gate().open(1));
+
+        replyLength = Long.BYTES;
+        assertTrue(propose(sessions[0], 2) > 0, "it confirms a long reply");
+        replica.gate().close(BOB);
+        cycle();
+        assertTrue(propose(ALICE + 19, sessions[19], 1, 1, 8) > 0);
+        assertTrue(replica.gate().open(1) > 0);
+    }
+
+    @Test
+    void shouldGiveUpTheMemoryOfConfirmedReplies()
+    {
+        final long[] sessions = openWithMemory(50, 1_000_000);
+        for (int i = 0; i < sessions.length; i++)
+        {
+            for (int sequence = 1; sequence <= 2; sequence++)
+            {
+                replyLength = 1 == sequence ? 100_000 : Long.BYTES;
+                assertTrue(propose(ALICE + i, sessions[i], sequence, sequence, 8) > 0);
+                cycle();
+            }
+        }
+        final long bytes = LongStream.of(sessions).map(id -> replica.sessions().get(id).replyBuffer().capacity()).sum();
+        assertTrue(bytes <= 1_000_000, bytes + " bytes");
+    }
+
+    @Test
+    void shouldLimitRepliesToCommandsUnderWayAlikeWithAnyMemory()
+    {
+        final long[] sessions = openWithMemory(4, 1_000_000);
+        for (int i = 0; i < 40; i++)
+        {
+            assertTrue(propose(ALICE + i % 4, sessions[i % 4], 1 + i / 4, 1, 8) > 0);
+        }
+        cycle();
+        assertEquals(4, counter.count);
+
+        openWithMemory(0, Long.MAX_VALUE);
+        assertEquals(4, counter.count, "a replay with more memory applies the same commands");
     }
 }

@@ -9,26 +9,18 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ClientReplyQueueTest
 {
     private static final int CAPACITY = 256;
 
-    private ClientReplyQueue queue = new ClientReplyQueue(CAPACITY);
-
-    @AfterEach
-    void free()
-    {
-        queue.free();
-    }
+    private ClientReplyQueue queue = new ClientReplyQueue(CAPACITY, new ClientReplyQueue.Budget(CAPACITY));
 
     /** As small as may be, so that it has to grow. */
     private void renew(final int capacity)
     {
-        queue.free();
-        queue = new ClientReplyQueue(Long.BYTES, capacity);
+        queue = new ClientReplyQueue(Long.BYTES, capacity, new ClientReplyQueue.Budget(capacity));
     }
 
     private boolean offer(final byte[] message, final int split)
@@ -173,5 +165,25 @@ class ClientReplyQueueTest
         assertFalse(offer(new byte[CAPACITY - 16], 0));
         assertArrayEquals(first, take());
         assertTrue(queue.isEmpty());
+    }
+
+    @Test
+    void shouldGrowOnlyWithinWhatAllQueuesShare()
+    {
+        final ClientReplyQueue.Budget budget = new ClientReplyQueue.Budget(4 * CAPACITY);
+        final byte[] message = new byte[CAPACITY - Long.BYTES];
+        for (int client = 0; client < 100; client++)
+        {
+            queue = new ClientReplyQueue(Long.BYTES, CAPACITY, budget);
+            assertTrue(offer(message, 0), "clients that have read their replies leave room");
+            assertArrayEquals(message, take());
+        }
+        int unread = 0;
+        for (int client = 0; client < 100; client++)
+        {
+            queue = new ClientReplyQueue(Long.BYTES, CAPACITY, budget);
+            unread += offer(message, 0) ? 1 : 0;
+        }
+        assertEquals(2, unread);
     }
 }
