@@ -20,6 +20,7 @@ public final class Sleeper implements AutoCloseable
     private volatile boolean isAsleep;
     private volatile boolean isWoken;
     private boolean hasLooked;
+    private boolean isShort;
 
     public Sleeper()
     {
@@ -77,10 +78,24 @@ public final class Sleeper implements AutoCloseable
     public void sleep(final long ns)
     {
         isAsleep = true;
-        select(isWoken ? 0 : (ns + NS_PER_MS - 1) / NS_PER_MS);
+        select(sleepMs(ns));
+        isShort = false;
         isAsleep = false;
         isWoken = false;
         hasLooked = true;
+    }
+
+    /** How long {@link #sleep} would sleep now if nothing came. */
+    public long sleepMs(final long ns)
+    {
+        final long ms = isWoken ? 0 : (ns + NS_PER_MS - 1) / NS_PER_MS;
+        return isShort ? Math.min(ms, 1) : ms;
+    }
+
+    /** The sleeping thread calls this to limit its next sleep to a millisecond. */
+    public void shortenNextSleep()
+    {
+        isShort = true;
     }
 
     private void select(final long ms)

@@ -17,6 +17,9 @@ public final class DriverSockets
     private final Repetitions heartbeats = new Repetitions();
     private final Repetitions statusMessages = new Repetitions();
     private final ArrayList<GatheringSocket> waiting = new ArrayList<>();
+    private final boolean isOffloading;
+    /** Null if the driver's thread does not sleep. */
+    private LossTimer lossTimer;
     private boolean isInvoked;
     private int idleWork;
     private IntConsumer onStream = streamId -> {};
@@ -29,7 +32,13 @@ public final class DriverSockets
     /** @param sleeper of the thread that runs the driver; null if it does not sleep. */
     public DriverSockets(final Sleeper sleeper)
     {
+        this(sleeper, UdpOffload.isAvailable());
+    }
+
+    DriverSockets(final Sleeper sleeper, final boolean isOffloading)
+    {
         this.sleeper = sleeper;
+        this.isOffloading = isOffloading;
     }
 
     /**
@@ -48,6 +57,11 @@ public final class DriverSockets
         {
             context.receiveChannelEndpointSupplier((channel, dispatcher, statusIndicator, ctx) ->
                 new ReceiveEndpoint(channel, dispatcher, statusIndicator, ctx, this));
+        }
+        if (null != sleeper)
+        {
+            lossTimer = new LossTimer(context);
+            context.unicastFeedbackDelayGenerator(lossTimer);
         }
         return context;
     }
@@ -85,9 +99,24 @@ public final class DriverSockets
     }
 
     /** Whether datagrams may wait to be sent together. */
-    boolean isGathering()
+    boolean isInvoked()
     {
-        return isInvoked && UdpOffload.isAvailable();
+        return isInvoked;
+    }
+
+    /** Whether sockets get the options of {@link UdpOffload}. */
+    boolean isOffloading()
+    {
+        return isOffloading;
+    }
+
+    /** The driver will have work of which no datagram tells. */
+    void comeBackSoon()
+    {
+        if (null != sleeper)
+        {
+            sleeper.shortenNextSleep();
+        }
     }
 
     void onWaiting(final GatheringSocket socket)
@@ -100,7 +129,7 @@ public final class DriverSockets
         waiting.removeIf(other -> other == socket);
     }
 
-    /** Sends the datagrams that wait. */
+    /** After the driver's cycles: sends the datagrams that wait, and limits the sleep if work is left. */
     void flush()
     {
         for (int i = waiting.size() - 1; i >= 0; i--)
@@ -110,6 +139,14 @@ public final class DriverSockets
                 ArrayListUtil.fastUnorderedRemove(waiting, i);
             }
         }
+        if (!waiting.isEmpty() || null != lossTimer && lossTimer.isRunning())
+        {
+            comeBackSoon();
+        }
+        if (null != lossTimer && lossTimer.takeExpiry())
+        {
+            sleeper.wake();
+        }
     }
 
     /**
@@ -117,20 +154,9 @@ public final class DriverSockets
      *
      * @return whether that is left out.
      */
-    boolean onHeartbeat(
-        final int sessionId,
-        final int streamId,
-        final long position,
-        final int flags,
-        final int length,
-        final long nowNs)
+    boolean onHeartbeat(final int sessionId, final int streamId, final long position, final int flags, final long nowNs)
     {
-        if (null == sleeper)
-        {
-            return false;
-        }
-        idleWork += length;
-        return heartbeats.isLeftOut(sessionId, streamId, position, flags, nowNs);
+        return null != sleeper && heartbeats.isLeftOut(sessionId, streamId, position, flags, nowNs);
     }
 
     /**
@@ -185,6 +211,12 @@ public final class DriverSockets
     void onIdleWork(final int work)
     {
         idleWork += work;
+    }
+
+    /** Something follows from what the driver will not count. */
+    void onUncountedWork()
+    {
+        idleWork--;
     }
 
     /** What the driver has counted as work since the last call, though nothing can follow from it. */

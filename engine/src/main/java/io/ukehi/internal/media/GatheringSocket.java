@@ -3,14 +3,15 @@ package io.ukehi.internal.media;
 import java.io.IOException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
 /**
  * Sends the datagrams of a long message with one {@link UdpOffload system call}. Aeron's driver cuts the message into
  * datagrams of one length, and only the last one is shorter. They lie one behind the other in a term of the
  * publication, which keeps them for much longer than they wait here.
+ * <p>
+ * Datagrams wait only for room in the socket. Those that it refuses are lost, and the receiver asks for them again.
+ * Otherwise they would hold up all streams of the socket.
  * <p>
  * Owned by one thread.
  */
@@ -19,8 +20,25 @@ final class GatheringSocket
     /** A shorter datagram is seldom followed by another one of its length, so it is sent at once. */
     static final int MIN_LENGTH = 1024;
 
-    private final DatagramChannel channel;
-    private final ToIntFunction<ByteBuffer> sender;
+    /** After a refusal so many long datagrams are sent one by one. Then the path may be another one. */
+    static final int PAUSE_COUNT = 10_000;
+
+    private static final int REFUSED = -1;
+
+    /** A connected socket. */
+    interface Socket
+    {
+        /** Returns the length, or 0 if the socket is full. */
+        int write(ByteBuffer bytes) throws IOException;
+
+        /** As {@link UdpOffload#split}. */
+        boolean split(int length);
+
+        /** Reports why a datagram could not be sent. */
+        void onRefused(IOException reason);
+    }
+
+    private final Socket socket;
     private final Consumer<GatheringSocket> onWaiting;
 
     /** Has the datagrams that wait; null if there are none. */
@@ -30,22 +48,14 @@ final class GatheringSocket
     /** Where the next datagram must end at the latest. */
     private int limit;
     private int datagramLength;
-    /** Into datagrams of this length the kernel splits longer writes. */
+    /** The kernel splits every longer write into datagrams of this length, also a single datagram; 0 for none. */
     private int splitLength;
-    private boolean isSplitting = true;
+    private int pauseCount;
 
-    /**
-     * @param channel   that is connected.
-     * @param sender    sends one datagram through it. Returns its length, or 0 if it must be sent again.
-     * @param onWaiting is called when a datagram begins to wait, and must soon {@link #flush()}.
-     */
-    GatheringSocket(
-        final DatagramChannel channel,
-        final ToIntFunction<ByteBuffer> sender,
-        final Consumer<GatheringSocket> onWaiting)
+    /** @param onWaiting is called when a datagram begins to wait, and must soon {@link #flush()}. */
+    GatheringSocket(final Socket socket, final Consumer<GatheringSocket> onWaiting)
     {
-        this.channel = channel;
-        this.sender = sender;
+        this.socket = socket;
         this.onWaiting = onWaiting;
     }
 
@@ -66,9 +76,9 @@ final class GatheringSocket
         }
         if (null == term)
         {
-            if (length < MIN_LENGTH || !isSplitting)
+            if (length < MIN_LENGTH || pauseCount > 0 && --pauseCount > 0)
             {
-                return sender.applyAsInt(datagram);
+                return Math.max(0, sendAlone(datagram));
             }
             term = datagram;
             begin = position;
@@ -96,18 +106,18 @@ final class GatheringSocket
     {
         while (null != term)
         {
-            final boolean isTogether = isSplitting && end - begin > datagramLength;
+            final boolean isTogether = 0 == pauseCount && end - begin > datagramLength;
             final int length = isTogether ? end - begin : Math.min(datagramLength, end - begin);
             term.limit(begin + length).position(begin);
-            final int sent = isTogether ? sendTogether() : sender.applyAsInt(term);
-            begin += sent;
-            if (begin == end)
-            {
-                term = null;
-            }
-            else if (0 == sent && (isSplitting || !isTogether))
+            final int sent = isTogether ? sendTogether() : sendAlone(term);
+            if (0 == sent)
             {
                 return false;
+            }
+            if (REFUSED != sent || !isTogether)
+            {
+                begin += length;
+                term = begin == end ? null : term;
             }
         }
         return true;
@@ -115,27 +125,65 @@ final class GatheringSocket
 
     private int sendTogether()
     {
-        if (splitLength != datagramLength)
+        try
         {
-            splitLength = datagramLength;
-            isSplitting = UdpOffload.split(channel, datagramLength);
+            if (split(datagramLength))
+            {
+                return write(term);
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // The path takes only shorter datagrams, or its device cannot split. Any other reason concerns each
+            // datagram, and is reported then.
+        }
+        pauseCount = PAUSE_COUNT;
+        split(0);
+        return REFUSED;
+    }
+
+    private int sendAlone(final ByteBuffer datagram)
+    {
+        if (datagram.remaining() > splitLength)
+        {
+            split(0);
         }
         try
         {
-            return isSplitting ? channel.write(term) : 0;
+            return write(datagram);
+        }
+        catch (final IOException ex)
+        {
+            pauseCount = PAUSE_COUNT;
+            // While the option is set, the kernel makes no IP fragments for a narrow path.
+            if (0 != splitLength && split(0))
+            {
+                return sendAlone(datagram);
+            }
+            socket.onRefused(ex);
+            return REFUSED;
+        }
+    }
+
+    private int write(final ByteBuffer bytes) throws IOException
+    {
+        try
+        {
+            return socket.write(bytes);
         }
         catch (final PortUnreachableException ignore)
         {
             // It is about an earlier datagram.
             return 0;
         }
-        catch (final IOException ignore)
+    }
+
+    private boolean split(final int length)
+    {
+        if (splitLength != length && socket.split(length))
         {
-            // The network takes only shorter datagrams, or its device cannot split. Any other reason concerns each
-            // datagram, so the sender reports it.
-            isSplitting = false;
-            UdpOffload.split(channel, 0);
-            return 0;
+            splitLength = length;
         }
+        return splitLength == length;
     }
 }

@@ -38,7 +38,13 @@ public final class InvokedDriver
         sockets.look();
         sockets.takeIdleWork();
         final int work = invoker.invoke();
-        return work < LONG_DATAGRAM ? work - sockets.takeIdleWork() : work + flush();
+        if (work >= LONG_DATAGRAM)
+        {
+            return work + flush();
+        }
+        // The driver does not count what it sends again after a loss.
+        sockets.flush();
+        return work - sockets.takeIdleWork();
     }
 
     /**

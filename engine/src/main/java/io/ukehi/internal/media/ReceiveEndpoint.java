@@ -59,7 +59,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     {
         super.openDatagramChannel(statusIndicator);
         sockets.onOpen(receiveDatagramChannel, pace);
-        isJoining = UdpOffload.join(receiveDatagramChannel);
+        isJoining = sockets.isOffloading() && UdpOffload.join(receiveDatagramChannel);
     }
 
     @Override
@@ -156,7 +156,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             }
             total += datagram.position();
             receiveHook(buffer, datagram.position(), nextFrom);
-            dispatch(buffer, datagram.position(), nextFrom, transportIndex);
+            // The driver counts only the first datagram, which may be a heartbeat.
+            if (dispatch(buffer, datagram.position(), nextFrom, transportIndex) < datagram.position())
+            {
+                sockets.onUncountedWork();
+            }
         }
         secondLook.onLook(total > 0);
         if (total > 0)

@@ -7,8 +7,10 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.NotYetConnectedException;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -51,9 +53,9 @@ final class SendEndpoint extends SendChannelEndpoint
     {
         super.openDatagramChannel(statusIndicator);
         sockets.onOpen(receiveDatagramChannel, pace);
-        if (sockets.isGathering() && sendDatagramChannel.isConnected() && !udpChannel().isChannelSendTimestampEnabled())
+        if (sockets.isInvoked() && sendDatagramChannel.isConnected() && !udpChannel().isChannelSendTimestampEnabled())
         {
-            gathering = new GatheringSocket(sendDatagramChannel, super::send, sockets::onWaiting);
+            gathering = new GatheringSocket(new Connected(), sockets::onWaiting);
         }
     }
 
@@ -68,10 +70,19 @@ final class SendEndpoint extends SendChannelEndpoint
     @Override
     public int send(final ByteBuffer buffer)
     {
-        if (DataHeaderFlyweight.HEADER_LENGTH == buffer.remaining() && isLeftOut(buffer))
+        final boolean isHeartbeat = DataHeaderFlyweight.HEADER_LENGTH == buffer.remaining() &&
+            0 == buffer.getInt(buffer.position() + HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET);
+        if (!isHeartbeat)
         {
-            return DataHeaderFlyweight.HEADER_LENGTH;
+            return write(buffer);
         }
+        final int length = isLeftOut(buffer) ? DataHeaderFlyweight.HEADER_LENGTH : write(buffer);
+        sockets.onIdleWork(length);
+        return length;
+    }
+
+    private int write(final ByteBuffer buffer)
+    {
         final int length = null == gathering ? super.send(buffer) : gathering.send(buffer);
         sentLength += length;
         if (sentLength >= BUSY_LENGTH)
@@ -82,14 +93,10 @@ final class SendEndpoint extends SendChannelEndpoint
         return length;
     }
 
-    /** Whether this is a publication's heartbeat, a frame without a length, that need not be sent. */
+    /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
     private boolean isLeftOut(final ByteBuffer buffer)
     {
         final int at = buffer.position();
-        if (0 != buffer.getInt(at + HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET))
-        {
-            return false;
-        }
         // Only compared with those before, so the order of the bytes does not matter.
         final long termId = buffer.getInt(at + DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
         final int termOffset = buffer.getInt(at + DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET);
@@ -98,7 +105,6 @@ final class SendEndpoint extends SendChannelEndpoint
             buffer.getInt(at + DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET),
             termId << Integer.SIZE | termOffset & 0xFFFF_FFFFL,
             buffer.get(at + HeaderFlyweight.FLAGS_FIELD_OFFSET),
-            DataHeaderFlyweight.HEADER_LENGTH,
             clock.nanoTime());
     }
 
@@ -129,5 +135,39 @@ final class SendEndpoint extends SendChannelEndpoint
         final InetSocketAddress from = super.receive(buffer);
         pace.onRead(nowNs, null != from);
         return from;
+    }
+
+    /** Aeron's own method does not tell a full socket from one that refuses. */
+    private final class Connected implements GatheringSocket.Socket
+    {
+        @Override
+        public int write(final ByteBuffer bytes) throws IOException
+        {
+            try
+            {
+                final int length = sendDatagramChannel.write(bytes);
+                if (0 == length)
+                {
+                    sockets.comeBackSoon();
+                }
+                return length;
+            }
+            catch (final NotYetConnectedException ex)
+            {
+                throw new IOException("the socket could not connect to the host's new address", ex);
+            }
+        }
+
+        @Override
+        public boolean split(final int length)
+        {
+            return sockets.isOffloading() && UdpOffload.split(sendDatagramChannel, length);
+        }
+
+        @Override
+        public void onRefused(final IOException reason)
+        {
+            onSendError(reason, connectAddress, errorHandler);
+        }
     }
 }

@@ -9,11 +9,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,7 +183,7 @@ class DriverSocketsTest
     @Test
     void shouldSendAgainSoonWhatWasLost() throws Exception
     {
-        try (Relay relay = new Relay();
+        try (Relay relay = new Relay(PORT);
             ExclusivePublication relayed = aeron.addExclusivePublication(
                 "aeron:udp?endpoint=localhost:" + relay.port(), 1))
         {
@@ -196,13 +191,13 @@ class DriverSocketsTest
             {
                 nowNs += STEP_NS;
                 invoked.invoke();
-                relay.forward(false);
+                relay.forward();
                 aeron.conductorAgentInvoker().invoke();
             }
             nowNs += SILENCE_NS;
             assertTrue(relayed.offer(message) > 0);
             invoked.invoke();
-            assertEquals(1, relay.forward(true));
+            assertEquals(1, relay.take().size());
             assertTrue(relayed.offer(message) > 0);
             final long lostNs = nowNs;
             int count = 0;
@@ -210,52 +205,10 @@ class DriverSocketsTest
             {
                 nowNs += 10_000;
                 invoked.invoke();
-                relay.forward(false);
+                relay.forward();
                 count += poll();
                 assertTrue(nowNs - lostNs < 400_000);
             }
-        }
-    }
-
-    /** Between a publication and the subscription: loses what it is told to. */
-    private static final class Relay implements AutoCloseable
-    {
-        private final InetSocketAddress subscriber = new InetSocketAddress("localhost", PORT);
-        private final DatagramChannel channel = DatagramChannel.open();
-        private final ByteBuffer buffer = ByteBuffer.allocateDirect(65536);
-        private SocketAddress publisher;
-
-        Relay() throws IOException
-        {
-            channel.bind(new InetSocketAddress("localhost", 0)).configureBlocking(false);
-        }
-
-        int port() throws IOException
-        {
-            return ((InetSocketAddress)channel.getLocalAddress()).getPort();
-        }
-
-        int forward(final boolean isLost) throws IOException
-        {
-            int count = 0;
-            SocketAddress from;
-            while (null != (from = channel.receive(buffer.clear())))
-            {
-                final boolean isAnswer = subscriber.equals(from);
-                publisher = isAnswer ? publisher : from;
-                if (!isLost)
-                {
-                    channel.send(buffer.flip(), isAnswer ? publisher : subscriber);
-                }
-                count++;
-            }
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException
-        {
-            channel.close();
         }
     }
 }

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 class GatheringSocketTest
@@ -24,12 +26,16 @@ class GatheringSocketTest
 
     private final ByteBuffer term = ByteBuffer.allocateDirect(1024 * 1024);
     private final ByteBuffer received = ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH);
-    private final List<Integer> sentAlone = new ArrayList<>();
+    private final List<Integer> writes = new ArrayList<>();
+    private final List<IOException> refusals = new ArrayList<>();
     private final List<GatheringSocket> waiting = new ArrayList<>();
     private DatagramChannel receiver;
     private DatagramChannel channel;
     private GatheringSocket socket;
     private boolean isFull;
+    private boolean canSplit = true;
+    private int pathLength = Integer.MAX_VALUE;
+    private int allowedLength = Integer.MAX_VALUE;
 
     @BeforeEach
     void open() throws IOException
@@ -42,7 +48,7 @@ class GatheringSocketTest
         receiver.configureBlocking(false);
         channel = DatagramChannel.open().connect(receiver.getLocalAddress());
         channel.configureBlocking(false);
-        socket = new GatheringSocket(channel, this::sendAlone, waiting::add);
+        socket = new GatheringSocket(new Path(), waiting::add);
     }
 
     @AfterEach
@@ -52,21 +58,45 @@ class GatheringSocketTest
         channel.close();
     }
 
-    private int sendAlone(final ByteBuffer datagram)
+    /** The kernel's socket, with the faults that loopback does not have. */
+    private final class Path implements GatheringSocket.Socket
     {
-        if (isFull)
+        private int splitLength;
+
+        @Override
+        public int write(final ByteBuffer bytes) throws IOException
         {
-            return 0;
+            if (splitLength > pathLength || bytes.remaining() > allowedLength)
+            {
+                throw new IOException("Message too long");
+            }
+            if (isFull)
+            {
+                return 0;
+            }
+            writes.add(bytes.remaining());
+            return channel.write(bytes);
         }
-        sentAlone.add(datagram.remaining());
-        try
+
+        @Override
+        public boolean split(final int length)
         {
-            return channel.isOpen() ? channel.write(datagram) : datagram.remaining();
+            splitLength = canSplit ? length : 0;
+            return canSplit && UdpOffload.split(channel, length);
         }
-        catch (final IOException ex)
+
+        @Override
+        public void onRefused(final IOException reason)
         {
-            throw new AssertionError(ex);
+            refusals.add(reason);
         }
+    }
+
+    private void sendTwo(final int length)
+    {
+        send(0, length);
+        send(length, length);
+        assertTrue(socket.flush());
     }
 
     /** Like a publication, which moves its buffer's position before each datagram. */
@@ -98,7 +128,7 @@ class GatheringSocketTest
         assertEquals(List.of(socket), waiting);
         assertEquals(96, send(2 * LENGTH, 96));
         assertEquals(List.of(LENGTH, LENGTH, 96), receive(0));
-        assertEquals(List.of(), sentAlone);
+        assertEquals(List.of(2 * LENGTH + 96), writes);
         assertTrue(socket.flush());
         assertEquals(List.of(), receive(0));
     }
@@ -158,16 +188,60 @@ class GatheringSocketTest
         assertEquals(List.of(LENGTH), receive(0));
     }
 
-    /** For example because the next device takes only shorter datagrams. */
     @Test
-    void shouldSendOneDatagramAfterTheOtherWhenTheKernelCannotSplit() throws IOException
+    void shouldSendOneDatagramAfterTheOtherWhenTheKernelCannotSplit()
     {
-        channel.close();
-        send(0, LENGTH);
-        send(LENGTH, LENGTH);
-        assertTrue(socket.flush());
-        assertEquals(List.of(LENGTH, LENGTH), sentAlone);
+        canSplit = false;
+        sendTwo(LENGTH);
+        assertEquals(List.of(LENGTH, LENGTH), writes);
         send(2 * LENGTH, LENGTH);
-        assertEquals(List.of(LENGTH, LENGTH, LENGTH), sentAlone);
+        assertEquals(List.of(LENGTH, LENGTH, LENGTH), writes);
+    }
+
+    @Test
+    void shouldSendALongerDatagramWhole() throws IOException
+    {
+        sendTwo(1056);
+        send(2 * 1056, LENGTH);
+        assertTrue(socket.flush());
+        assertEquals(List.of(1056, 1056, LENGTH), receive(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {96, LENGTH})
+    void shouldSendASingleDatagramWhenThePathHasBecomeNarrow(final int length) throws IOException
+    {
+        sendTwo(LENGTH);
+        pathLength = LENGTH - 1;
+        assertEquals(length, send(2 * LENGTH, length));
+        assertTrue(socket.flush());
+        assertEquals(List.of(LENGTH, LENGTH, length), receive(0));
+        assertEquals(List.of(), refusals);
+    }
+
+    @Test
+    void shouldGatherAgainWhenThePathIsWideAgain() throws IOException
+    {
+        pathLength = LENGTH - 1;
+        sendTwo(LENGTH);
+        assertEquals(List.of(LENGTH, LENGTH), receive(0));
+        pathLength = LENGTH;
+        for (int i = 0; i <= GatheringSocket.PAUSE_COUNT / 2; i++)
+        {
+            assertEquals(LENGTH, writes.getLast());
+            sendTwo(LENGTH);
+        }
+        assertEquals(2 * LENGTH, writes.getLast());
+    }
+
+    @Test
+    void shouldNotHoldUpOtherDatagramsWhenTheSocketRefusesSome() throws IOException
+    {
+        allowedLength = LENGTH - 1;
+        sendTwo(LENGTH);
+        assertEquals(2, refusals.size());
+        assertEquals(0, send(2 * LENGTH, LENGTH));
+        assertEquals(96, send(8 * LENGTH, 96));
+        assertEquals(List.of(96), receive(8 * LENGTH));
     }
 }
