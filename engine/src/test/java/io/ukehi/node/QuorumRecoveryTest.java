@@ -12,8 +12,10 @@ import io.ukehi.internal.inspection.WalReader;
 import io.ukehi.internal.repair.QuorumRecovery;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +45,33 @@ class QuorumRecoveryTest
         {
             final UkehiNode node = cluster.node(id);
             TestCluster.await(() -> node.members().join().text().split("log:").length > 3);
+        }
+    }
+
+    /** The power has failed after a snapshot was received, and before the log was reset to it. */
+    @Test
+    void shouldGoOnAloneWhenASnapshotIsAheadOfTheLog() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            TestCluster.put(cluster.start().awaitLeader(), "key", "value");
+            awaitMembersInLog(cluster);
+            cluster.stop(3);
+            final UkehiNode leader = cluster.awaitLeader();
+            TestCluster.put(leader, "key", "later");
+            final long index = TestCluster.put(leader, "key", "last").index();
+            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
+            cluster.node(1).takeSnapshot();
+            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
+            cluster.stop(1);
+            cluster.stop(2);
+            IoUtil.delete(directory.resolve("node-3/snapshot").toFile(), false);
+            Files.move(directory.resolve("node-1/snapshot"), directory.resolve("node-3/snapshot"));
+
+            assertTrue(recover(3).index() > index);
+            final UkehiNode alone = cluster.start(3);
+            TestCluster.await(() -> NodeRole.LEADER == alone.role());
+            assertEquals("last", TestCluster.get(alone, "key"));
         }
     }
 

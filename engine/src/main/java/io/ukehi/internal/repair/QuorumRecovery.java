@@ -12,7 +12,9 @@ import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
@@ -63,12 +65,18 @@ public final class QuorumRecovery
      */
     public static Result recover(final Path directory, final FileStorage storage, final IdentityFile.Identity owner)
     {
-        final LogConfig config = new LogConfig()
+        final SnapshotStore snapshots = snapshotsOf(directory, owner);
+        final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
             .durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()).logId(owner.logId());
         try (HardStateFile hardState = HardStateFile.open(storage);
             SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))
         {
-            final Configuration before = newest(directory, owner, log);
+            if (null != snapshots)
+            {
+                // Otherwise the next start would replace the log, and the new configuration with it.
+                SnapshotStart.reconcile(snapshots, log);
+            }
+            final Configuration before = newest(newestOf(snapshots), owner, log);
             final long incarnation = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
             IdentityFile.incarnation(storage, incarnation);
             try (DoubtFile doubt = DoubtFile.open(storage))
@@ -89,9 +97,10 @@ public final class QuorumRecovery
     }
 
     /** The newest configuration of the log, or of the snapshot that it follows. */
-    private static Configuration newest(final Path directory, final IdentityFile.Identity owner, final RaftLog log)
+    private static Configuration newest(
+        final SnapshotManifest snapshot, final IdentityFile.Identity owner, final RaftLog log)
     {
-        Configuration newest = ofSnapshot(directory, owner);
+        Configuration newest = membersOf(snapshot);
         final EntryCursor entries = log.newCursor();
         long index = log.firstIndex();
         while (index <= log.lastIndex())
@@ -115,7 +124,19 @@ public final class QuorumRecovery
         return newest;
     }
 
-    static Configuration ofSnapshot(final Path directory, final IdentityFile.Identity owner)
+    static SnapshotManifest newestOf(final SnapshotStore snapshots)
+    {
+        return null == snapshots ? null : snapshots.newest();
+    }
+
+    static Configuration membersOf(final SnapshotManifest snapshot)
+    {
+        final byte[] members = null == snapshot ? null : snapshot.members();
+        return null == members ? null : Configuration.decode(new UnsafeBuffer(members), 0, members.length);
+    }
+
+    /** Only for its manifests, since its files are closed. Null if there is no directory of snapshots. */
+    static SnapshotStore snapshotsOf(final Path directory, final IdentityFile.Identity owner)
     {
         final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
         if (!Files.isDirectory(path))
@@ -124,11 +145,9 @@ public final class QuorumRecovery
         }
         try (FileStorage storage = FileStorage.open(path))
         {
-            final SnapshotStore store = SnapshotStore.open(storage, new SnapshotConfig(
+            return SnapshotStore.open(storage, new SnapshotConfig(
                 owner.clusterId(), owner.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
                 SnapshotConfig.RETENTION_DEFAULT));
-            final byte[] members = null == store.newest() ? null : store.newest().members();
-            return null == members ? null : Configuration.decode(new UnsafeBuffer(members), 0, members.length);
         }
     }
 
