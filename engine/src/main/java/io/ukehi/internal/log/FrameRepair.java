@@ -1,8 +1,10 @@
 package io.ukehi.internal.log;
 
+import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
+import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import org.agrona.BitUtil;
@@ -17,11 +19,14 @@ final class FrameRepair
 {
     private final SealedReader reader;
     private final Storage storage;
+    private final long logId;
+    private final Crc32c crc = new Crc32c();
     private final LogTail link = new LogTail();
     private final LogTail before = new LogTail();
 
-    FrameRepair(final Storage storage, final SealedReader reader)
+    FrameRepair(final Storage storage, final SealedReader reader, final long logId)
     {
+        this.logId = logId;
         this.storage = storage;
         this.reader = reader;
     }
@@ -53,6 +58,13 @@ final class FrameRepair
         reader.open(segment);
         Invariant.check(reader.isEntry(segment, position, index), "what was stored can be read", index);
         return true;
+    }
+
+    /** After a repair of a segment: the next entry if it is damaged as well, otherwise 0. */
+    long nextDamaged(final LogSegment segment)
+    {
+        final long index = link.index() + 1;
+        return index > segment.lastIndex() || reader.read(segment, index, before) ? 0 : index;
     }
 
     /** Reads the entry before; false if it is damaged as well. */
@@ -99,7 +111,17 @@ final class FrameRepair
         try (StorageFile file = storage.open(segment.file().name(), Storage.Mapping.PRIVATE))
         {
             file.buffer().putBytes(position, source, offset, length);
-            file.write(position, length);
+            final int end = position + length;
+            // The damage may go on behind the last frame, where a start expects zeros.
+            final int restLength = end == segment.end() ? file.length() - end : 0;
+            file.buffer().setMemory(end, restLength, (byte)0);
+            file.write(position, length + restLength);
+            // The scrub reports a damaged header as damage of the first entry.
+            if (null != SegmentHeader.fault(crc, file.buffer()))
+            {
+                segment.before(before);
+                HeaderRepair.write(file, segment.sequence, logId, before);
+            }
             file.force();
         }
     }

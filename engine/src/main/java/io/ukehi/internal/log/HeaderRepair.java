@@ -41,11 +41,16 @@ final class HeaderRepair
     {
         try (StorageFile file = storage.open(scan.file().name(), Storage.Mapping.PRIVATE))
         {
-            file.buffer().setMemory(0, StorageFile.SECTOR_LENGTH, (byte)0);
-            SegmentHeader.put(new Crc32c(), file.buffer(), scan.sequence(), config.logId, tail.index() + 1, tail,
-                file.length());
-            file.write(0, StorageFile.SECTOR_LENGTH);
+            write(file, scan.sequence(), config.logId, tail);
             file.force();
         }
+    }
+
+    /** Writes the header of a segment that follows a tail; not durable on return. */
+    static void write(final StorageFile file, final long sequence, final long logId, final LogTail tail)
+    {
+        file.buffer().setMemory(0, StorageFile.SECTOR_LENGTH, (byte)0);
+        SegmentHeader.put(new Crc32c(), file.buffer(), sequence, logId, tail.index() + 1, tail, file.length());
+        file.write(0, StorageFile.SECTOR_LENGTH);
     }
 }

@@ -18,13 +18,15 @@ final class LogReads
     private final FrameRepair repair;
     private final LogTail link = new LogTail();
     private long damagedIndex;
+    /** The entry at which a read has last failed. */
+    private long failedIndex;
     private LogSegment heldOlder;
 
-    LogReads(final SegmentChain chain, final Storage storage, final LogScrub scrub)
+    LogReads(final SegmentChain chain, final Storage storage, final LogScrub scrub, final long logId)
     {
         this.chain = chain;
         this.scrub = scrub;
-        this.repair = new FrameRepair(storage, sealedReader);
+        this.repair = new FrameRepair(storage, sealedReader, logId);
     }
 
     /**
@@ -98,13 +100,27 @@ final class LogReads
         final int end = sealedReader.read(segment, fromIndex, toIndex, maxBytes, continuedAt, cursor);
         if (end < 0)
         {
-            damagedIndex = sealedReader.damagedIndex;
+            onDamaged(segment, sealedReader.damagedIndex);
             cursor.wrap(cursor.room(0), 0, 0, 0);
             return SegmentedLog.DAMAGED;
         }
         cursor.wrap(cursor.room(0), 0, sealedReader.end, sealedReader.count);
         cursor.remember(segment, chain.generation(), fromIndex + sealedReader.count, end);
         return sealedReader.end;
+    }
+
+    /** A read may begin in the middle of the damage, but a repair needs the intact entry before it. */
+    private void onDamaged(final LogSegment segment, final long index)
+    {
+        if (0 == damagedIndex || index != failedIndex)
+        {
+            failedIndex = index;
+            damagedIndex = index;
+            while (damagedIndex > segment.firstIndex() && !sealedReader.read(segment, damagedIndex - 1, link))
+            {
+                damagedIndex = Math.min(damagedIndex - 1, sealedReader.damagedIndex);
+            }
+        }
     }
 
     /** Frames the records as it reads them, in the cursor's own buffer. */
@@ -184,6 +200,7 @@ final class LogReads
             return false;
         }
         forgetDamage();
+        damagedIndex = repair.nextDamaged(chain.get(place));
         return true;
     }
 

@@ -57,7 +57,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         this.recovery = recovered.report;
         this.chain = new SegmentChain(recovered.segments);
         this.scrub = new LogScrub(storage, config, clock);
-        this.reads = new LogReads(chain, storage, scrub);
+        this.reads = new LogReads(chain, storage, scrub, config.logId);
         this.sync = new LogSync(storage, config, clock, recovered, chain, scrub);
         this.cut = new LogCut(storage, config, recovered, chain, sync, reads);
         this.gap = new LogGap(storage, config, recovered, chain, sync);

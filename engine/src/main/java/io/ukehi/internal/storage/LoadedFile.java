@@ -8,6 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.BitSet;
+import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,6 +44,7 @@ final class LoadedFile extends ChannelFile
     /** For reading and writing the whole file: its position and limit move. Null while the file is not loaded. */
     private ByteBuffer view;
     private int unreadableLength;
+    private final BitSet unreadablePages = new BitSet(0);
 
     private LoadedFile(
         final Path path, final FileChannel channel, final boolean isWritable, final int length, final StagingPool pool)
@@ -99,6 +102,7 @@ final class LoadedFile extends ChannelFile
     private void load()
     {
         unreadableLength = 0;
+        unreadablePages.clear();
         if (null == pool || length <= SLICE_LENGTH)
         {
             final ByteBuffer direct = ByteBuffer.allocateDirect(length);
@@ -168,6 +172,7 @@ final class LoadedFile extends ChannelFile
                 // The rest of a page that the disk cannot read, or that the file no longer has.
                 final int inPage = (into.position() + shift) % PAGE_LENGTH;
                 final int left = Math.min(into.remaining(), PAGE_LENGTH - inPage);
+                unreadablePages.set((into.position() + shift) / PAGE_LENGTH);
                 into.put(UNREADABLE_PAGE, 0, left);
                 unreadableLength += left;
             }
@@ -219,6 +224,10 @@ final class LoadedFile extends ChannelFile
         Invariant.check(offset >= 0 && writeLength >= 0 && offset + writeLength <= length,
             "what is written lies in the file", offset, writeLength);
         buffer();
-        write(view.limit(offset + writeLength).position(offset), offset);
+        // To change a part of a page, the kernel reads the rest, and the write fails if it cannot.
+        final int end = offset + writeLength;
+        final int from = unreadablePages.get(offset / PAGE_LENGTH) ? offset - offset % PAGE_LENGTH : offset;
+        final int to = unreadablePages.get(end / PAGE_LENGTH) ? Math.min(length, BitUtil.align(end, PAGE_LENGTH)) : end;
+        write(view.limit(to).position(from), from);
     }
 }

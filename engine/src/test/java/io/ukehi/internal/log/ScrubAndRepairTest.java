@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
@@ -90,6 +91,44 @@ class ScrubAndRepairTest
         assertTrue(harness.log.verify(run, cursor.buffer(), cursor.offset(), length));
         assertTrue(run.next());
         return harness.log.repairFrames(run);
+    }
+
+    @Test
+    void shouldGoOnToTheEndOfDamageThatIsLongerThanOneRepair()
+    {
+        final byte[] whole = disk.contents(SECOND);
+        final long first = harness.firstOfSegment(1) + 2;
+        final byte[] unreadable = new byte[whole.length - positionOf(first, SECOND)];
+        Arrays.fill(unreadable, StorageFile.UNREADABLE);
+        disk.overwrite(SECOND, whole.length - unreadable.length, unreadable);
+        readAll(1);
+        for (long index = first; index < other.firstOfSegment(2); index++)
+        {
+            assertEquals(index, harness.log.damagedIndex());
+            assertTrue(repairFrom(index));
+        }
+        assertEquals(0, harness.log.damagedIndex());
+        assertArrayEquals(whole, disk.contents(SECOND));
+    }
+
+    @Test
+    void shouldAskForTheBeginningOfDamageWhenAReadBeginsWithinIt()
+    {
+        final long first = harness.firstOfSegment(1) + 2;
+        for (long index = first; index < first + 3; index++)
+        {
+            disk.flipBit(SECOND, positionOf(index, SECOND) + EntryFrame.HEADER_LENGTH, 0);
+        }
+        assertEquals(first, readAll(first + 2));
+    }
+
+    @Test
+    void shouldRepairAHeaderWithTheFirstEntry()
+    {
+        final byte[] whole = disk.contents(SECOND);
+        disk.flipBit(SECOND, 20, 0);
+        assertTrue(repairFrom(harness.firstOfSegment(1)));
+        assertArrayEquals(whole, disk.contents(SECOND));
     }
 
     @Test
