@@ -73,10 +73,15 @@ final class SnapshotReceiver
             return;
         }
         final SnapshotSink sink = state.snapshotSink;
-        if (SnapshotSink.State.RECEIVING == sink.state() &&
-            sink.put(message.chunk, message.body, message.offset, message.length))
+        final boolean isAwaited = SnapshotSink.State.RECEIVING == sink.state() &&
+            message.chunk == sink.nextChunk() && message.chunk < sink.chunkLimit();
+        if (isAwaited && sink.put(message.chunk, message.body, message.offset, message.length))
         {
             isStatusDue |= sink.nextChunk() - toldChunk >= STATUS_INTERVAL_CHUNKS;
+        }
+        else if (isAwaited)
+        {
+            state.events.onRefused(message.peerId, "a damaged chunk of a snapshot");
         }
         else if (message.chunk > sink.nextChunk())
         {

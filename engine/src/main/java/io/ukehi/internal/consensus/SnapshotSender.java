@@ -92,6 +92,11 @@ final class SnapshotSender
         {
             return 0;
         }
+        if (stream.isDamaged())
+        {
+            stop();
+            return 1;
+        }
         if (!isAccepted)
         {
             return offer();

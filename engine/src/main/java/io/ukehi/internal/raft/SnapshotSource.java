@@ -24,6 +24,9 @@ public interface SnapshotSource
         /** Moves to a chunk. Earlier ones are no longer needed, unless this is called again. */
         void seek(int chunk);
 
+        /** Whether a chunk was found damaged, so that the snapshot cannot be sent to its end. */
+        boolean isDamaged();
+
         /** Whether a chunk can be read without waiting for the disk. */
         boolean isReady(int chunk);
 

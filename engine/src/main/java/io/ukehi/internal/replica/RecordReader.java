@@ -2,7 +2,6 @@ package io.ukehi.internal.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.snapshot.SnapshotChunk;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotInput;
@@ -12,8 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Reads the records of a {@link RecordWriter}, in place if they are within one chunk. Verifies each chunk again.
- * Duty-cycle thread.
+ * Reads the records of a {@link RecordWriter}, in place if they are within one chunk. Duty-cycle thread.
  */
 final class RecordReader
 {
@@ -23,7 +21,6 @@ final class RecordReader
         void onRecord(int kind, DirectBuffer buffer, int offset, int length);
     }
 
-    private final Crc32c crc = new Crc32c();
     private final SnapshotInput input;
     private final Sink sink;
     /** The first part of a record that continues in the next chunk. */
@@ -59,17 +56,16 @@ final class RecordReader
     int doWork(final int maxBytes)
     {
         final SnapshotManifest manifest = input.manifest();
+        if (input.isDamaged())
+        {
+            throw damage("a chunk is damaged");
+        }
         final int begin = chunk;
         int left = maxBytes;
         while (!isEnded && left > 0 && input.isReady(chunk))
         {
             final DirectBuffer buffer = input.buffer(chunk);
             final int offset = input.offset(chunk);
-            if (!SnapshotChunk.isSound(
-                crc, buffer, offset, manifest.chunkLength(), manifest.index(), manifest.term(), chunk))
-            {
-                throw damage("chunk " + chunk + " is damaged");
-            }
             readChunk(buffer, offset + SnapshotChunk.HEADER_LENGTH, SnapshotChunk.payloadLength(buffer, offset));
             chunk++;
             input.position(chunk);

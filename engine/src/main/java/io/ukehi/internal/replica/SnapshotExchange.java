@@ -106,6 +106,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
 
         @Override
+        public boolean isDamaged()
+        {
+            return input.isDamaged();
+        }
+
+        @Override
         public boolean isReady(final int chunk)
         {
             return chunk >= input.position() && input.isReady(chunk);
@@ -142,7 +148,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     public Stream open()
     {
         final SnapshotManifest newest = store.newest();
-        final SnapshotInput input = null == newest ? null : store.read(newest, 0);
+        final SnapshotInput input = null == newest || store.isNewestDamaged() ? null : store.read(newest, 0);
         return null == input ? null : new Sending(newest, input);
     }
 
@@ -248,10 +254,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
         output = null;
         isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
-        if (isDurable)
-        {
-        }
-        else
+        if (!isDurable)
         {
             current = null;
         }

@@ -2,8 +2,13 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Decides when a replica's next snapshot is due, and how long its writing waits for that of other members. Duty-cycle
@@ -24,12 +29,17 @@ final class SnapshotSchedule
     /** Factor for the time of a snapshot at the highest rate, because a disk may be slower. */
     private static final double TURN_FACTOR = 1.4;
 
+    private static final long MIN_RETRY_NS = SECOND_NS / 10;
+    private static final DirectBuffer NO_SESSIONS = new UnsafeBuffer(new byte[0]);
+
     private final SnapshotPolicy policy;
     private final int memberId;
     private boolean isRequested;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
+    /** Grows with each attempt to replace a damaged snapshot, since the disk may be full. */
+    private long retryNs;
 
     SnapshotSchedule(final SnapshotPolicy policy, final int memberId)
     {
@@ -80,6 +90,28 @@ final class SnapshotSchedule
         return (isByEntries || isByBytes || isByTime) && entries >= policy.minEntries();
     }
 
+    /**
+     * Whether a snapshot is due in place of a damaged one. It needs a later index, so an idle leader appends an entry.
+     *
+     * @param index last applied entry.
+     */
+    boolean isReplacementDue(
+        final SnapshotStore store, final Raft raft, final RaftLog log, final long index, final long nowNs)
+    {
+        if (!store.isNewestDamaged())
+        {
+            retryNs = 0;
+            return false;
+        }
+        if (log.lastIndex() == store.newest().index())
+        {
+            raft.propose(EntryType.SESSION_KEEP_ALIVE, NO_SESSIONS, 0, 0);
+        }
+        final boolean isDue = index > store.newest().index() && nowNs - lastNs >= retryNs;
+        isRequested |= isDue;
+        return isDue;
+    }
+
     private boolean isWorthIt(final long index, final long entries, final long bytes, final long snapshotLength)
     {
         if (0 == policy.logPercent() || bytes >= policy.maxLogBytes())
@@ -105,6 +137,7 @@ final class SnapshotSchedule
     void onBegun(final long appliedBytes, final long nowNs)
     {
         isRequested = false;
+        retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_TURN_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
     }

@@ -1,8 +1,10 @@
 package io.ukehi.internal.snapshot;
 
+import io.ukehi.internal.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -21,7 +23,12 @@ public final class BackupSource extends InputStream
     private final Files files;
     private final SnapshotHold hold;
     private final String stem;
-    private InputStream part;
+    private final Crc32c crc = new Crc32c();
+    private final UnsafeBuffer chunk;
+    /** The manifest, or the chunk that is being read. */
+    private InputStream piece;
+    private InputStream part = InputStream.nullInputStream();
+    private int nextChunk;
     private long left;
     private int nextPart;
 
@@ -33,7 +40,8 @@ public final class BackupSource extends InputStream
         this.stem = SnapshotFiles.stem(hold.manifest().index(), hold.manifest().term());
         final byte[] head = new byte[SnapshotManifest.FILE_LENGTH];
         hold.manifest().encode(new UnsafeBuffer(head), 0);
-        part = new ByteArrayInputStream(head);
+        piece = new ByteArrayInputStream(head);
+        chunk = new UnsafeBuffer(new byte[hold.manifest().chunkLength()]);
         left = length(hold.manifest());
     }
 
@@ -63,17 +71,43 @@ public final class BackupSource extends InputStream
         {
             return -1;
         }
-        // The last part may have unused chunks behind those of the snapshot.
-        final int wanted = (int)Math.min(length, left);
-        int count = part.read(target, offset, wanted);
-        while (count < 0)
+        if (0 == piece.available())
         {
-            part.close();
-            part = files.open(SnapshotFiles.part(stem, nextPart++));
-            count = part.read(target, offset, wanted);
+            readChunk();
         }
+        final int count = piece.read(target, offset, length);
         left -= count;
         return count;
+    }
+
+    /** A damaged chunk is passed on, so that the receiver can name the reason. The member replaces the snapshot. */
+    private void readChunk() throws IOException
+    {
+        chunk.setMemory(0, chunk.capacity(), (byte)0);
+        try
+        {
+            if (nextChunk == SnapshotFiles.firstChunkOf(nextPart, chunk.capacity()))
+            {
+                part.close();
+                part = files.open(SnapshotFiles.part(stem, nextPart++));
+            }
+            part.readNBytes(chunk.byteArray(), 0, chunk.capacity());
+        }
+        catch (final IOException ex)
+        {
+            // An interrupt closes the file.
+            if (!(ex instanceof ClosedChannelException))
+            {
+                hold.onDamaged();
+            }
+            throw ex;
+        }
+        if (!SnapshotChunk.isSound(
+            crc, chunk, 0, chunk.capacity(), hold.manifest().index(), hold.manifest().term(), nextChunk++))
+        {
+            hold.onDamaged();
+        }
+        piece = new ByteArrayInputStream(chunk.byteArray());
     }
 
     @Override

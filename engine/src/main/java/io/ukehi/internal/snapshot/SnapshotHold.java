@@ -5,6 +5,7 @@ public final class SnapshotHold implements SnapshotUse, AutoCloseable
 {
     private final SnapshotManifest manifest;
     private volatile boolean isClosed;
+    private volatile boolean isDamaged;
 
     SnapshotHold(final SnapshotManifest manifest)
     {
@@ -15,6 +16,17 @@ public final class SnapshotHold implements SnapshotUse, AutoCloseable
     public SnapshotManifest manifest()
     {
         return manifest;
+    }
+
+    void onDamaged()
+    {
+        isDamaged = true;
+    }
+
+    @Override
+    public boolean isDamaged()
+    {
+        return isDamaged;
     }
 
     @Override

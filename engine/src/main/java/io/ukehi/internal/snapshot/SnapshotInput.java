@@ -1,12 +1,12 @@
 package io.ukehi.internal.snapshot;
 
+import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.storage.Storage;
-import io.ukehi.internal.storage.StorageFile;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads a snapshot that is being loaded or sent. The helper thread opens parts in advance and touches their pages, so
+ * Reads a snapshot that is being loaded or sent. The helper thread opens parts in advance and verifies their chunks, so
  * that the duty cycle does not wait for the disk. {@link #isReady} tells whether a chunk can be read.
  * <p>
  * The duty-cycle thread calls all methods except those of {@link SnapshotJob}.
@@ -15,27 +15,27 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
 {
     private static final int AHEAD_LENGTH = 2 * 1024 * 1024;
     private static final int STEP_LENGTH = 256 * 1024;
-    private static final int PAGE_LENGTH = 4096;
 
+    private final Crc32c crc = new Crc32c();
     private final Storage storage;
     private final SnapshotManifest manifest;
     private final String stem;
     private final int aheadChunks;
     /** The helper adds a part before it raises {@link #readyTo}, and removes only parts before {@link #position}. */
-    private final StorageFile[] parts;
+    private final SnapshotPart[] parts;
 
     private volatile int position;
     private volatile int readyTo;
     private volatile boolean isClosed;
+    private volatile boolean isDamaged;
     private int closedParts;
-    private int touched;
 
     SnapshotInput(final Storage storage, final SnapshotManifest manifest, final int fromChunk)
     {
         this.storage = storage;
         this.manifest = manifest;
         this.stem = SnapshotFiles.stem(manifest.index(), manifest.term());
-        this.parts = new StorageFile[partOf(manifest.chunkCount() - 1) + 1];
+        this.parts = new SnapshotPart[partOf(manifest.chunkCount() - 1) + 1];
         this.aheadChunks = Math.max(2, AHEAD_LENGTH / manifest.chunkLength());
         this.position = fromChunk;
         this.readyTo = fromChunk;
@@ -69,7 +69,7 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
     /** The buffer that contains a ready chunk. */
     public DirectBuffer buffer(final int chunk)
     {
-        return parts[partOf(chunk)].buffer();
+        return parts[partOf(chunk)].file().buffer();
     }
 
     /** Offset of a chunk's header in {@link #buffer(int)}. */
@@ -82,6 +82,12 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
     public void close()
     {
         isClosed = true;
+    }
+
+    @Override
+    public boolean isDamaged()
+    {
+        return isDamaged;
     }
 
     @Override
@@ -98,7 +104,7 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
     @Override
     public int doWork()
     {
-        if (isClosed)
+        if (isClosed || isDamaged)
         {
             return 0;
         }
@@ -112,12 +118,12 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
             final int part = partOf(next);
             if (null == parts[part])
             {
-                parts[part] = storage.open(SnapshotFiles.part(stem, part), Storage.Mapping.READ_ONLY);
+                parts[part] = SnapshotPart.open(storage, stem, part, manifest.chunkLength(), Storage.Mapping.READ_ONLY);
             }
-            final int offset = offset(next);
-            for (int at = 0; at < manifest.chunkLength(); at += PAGE_LENGTH)
+            if (null == parts[part] || !parts[part].isSound(crc, manifest.index(), manifest.term(), next))
             {
-                touched += parts[part].buffer().getByte(offset + at);
+                isDamaged = true;
+                return 1;
             }
             left -= manifest.chunkLength();
             next++;

@@ -3,12 +3,14 @@ package io.ukehi.internal.snapshot;
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
+import io.ukehi.log.StorageFullException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /**
  * The snapshots in a directory. A snapshot exists if its manifest does. The manifest gets its name after all other
@@ -26,6 +28,10 @@ public final class SnapshotStore
     private final List<SnapshotManifest> snapshots = new ArrayList<>();
     private final List<SnapshotUse> uses = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
+    private ErrorHandler errors = error -> {};
+    /** Of the newest snapshot in which a reader has found damage; 0 if none has. */
+    private long damagedIndex;
+    private boolean wasFull;
     private SnapshotOutput output;
     /** Of the last snapshot that was written; null before the first. */
     private ChunkRing ring;
@@ -186,6 +192,21 @@ public final class SnapshotStore
         return snapshots.isEmpty() ? null : snapshots.getLast();
     }
 
+    /**
+     * Whether a reader has found damage in the newest snapshot. It stays until a later one replaces it: the log may
+     * begin behind it, and the disk may return the right bytes at the next start.
+     */
+    public boolean isNewestDamaged()
+    {
+        return 0 != damagedIndex && damagedIndex == newest().index();
+    }
+
+    /** Sets the handler that learns of damaged snapshots, and of those for which the disk had no room. */
+    public void errorHandler(final ErrorHandler handler)
+    {
+        errors = handler;
+    }
+
     /** Whether the directory has this snapshot. */
     public boolean has(final SnapshotManifest manifest)
     {
@@ -319,7 +340,7 @@ public final class SnapshotStore
     public SnapshotOutput doWork()
     {
         worker.checkFailure();
-        uses.removeIf(SnapshotUse::isClosed);
+        checkUses();
         SnapshotOutput ended = null;
         if (null != output && output.isDone())
         {
@@ -330,9 +351,33 @@ public final class SnapshotStore
             {
                 snapshots.add(ended.manifest());
             }
+            else if (SnapshotOutput.Outcome.DISK_FULL == ended.outcome() && !wasFull)
+            {
+                errors.onError(new StorageFullException("the disk has no room for the snapshot at index " +
+                    ended.index() + ". Make room in the data directory's file system", null));
+            }
+            wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
         }
         removeOldest();
         return ended;
+    }
+
+    private void checkUses()
+    {
+        for (int i = uses.size() - 1; i >= 0; i--)
+        {
+            final SnapshotUse use = uses.get(i);
+            if (use.isClosed())
+            {
+                uses.remove(i);
+            }
+            if (use.isDamaged() && use.manifest().index() > damagedIndex)
+            {
+                damagedIndex = use.manifest().index();
+                errors.onError(new SnapshotException("the snapshot at index " + damagedIndex +
+                    " is damaged. The member replaces it by a later one. Check its disk"));
+            }
+        }
     }
 
     /** A snapshot in use stays. It does not keep younger ones, since it may be in use for long. */

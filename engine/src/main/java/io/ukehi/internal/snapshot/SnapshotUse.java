@@ -6,6 +6,9 @@ public interface SnapshotUse
     /** The manifest of the snapshot. */
     SnapshotManifest manifest();
 
+    /** Whether the reader has found a chunk that is damaged or missing. */
+    boolean isDamaged();
+
     /** Whether the use has ended. */
     boolean isClosed();
 }

@@ -133,6 +133,12 @@ class SnapshotTransferTest
             return new Stream()
             {
                 @Override
+                public boolean isDamaged()
+                {
+                    return false;
+                }
+
+                @Override
                 public long index()
                 {
                     return 8;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.repair.BackupFile;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.sim.SimDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,25 @@ class BackupReaderTest
     private static BackupReader reader(final byte[] bytes) throws IOException
     {
         return new BackupReader(new ByteArrayInputStream(bytes));
+    }
+
+    @Test
+    void shouldTellTheStoreOfDamage() throws IOException
+    {
+        final SimDisk disk = new SimDisk();
+        final Snapshots taken = new Snapshots(disk);
+        taken.take(10, CHUNKS);
+        for (final boolean isDamaged : new boolean[] {false, true})
+        {
+            try (BackupSource source = new BackupSource(
+                name -> new ByteArrayInputStream(disk.contents(name)), taken.store.hold()))
+            {
+                assertEquals(isDamaged, !Arrays.equals(backup, source.readAllBytes()));
+            }
+            taken.store.doWork();
+            assertEquals(isDamaged, taken.store.isNewestDamaged());
+            disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(10, taken.store.newest().term()), 2), 40, 0);
+        }
     }
 
     @Test
