@@ -39,7 +39,7 @@ final class HttpStatus
      *
      * @param prefix of all paths, empty unless the members have several groups.
      */
-    record Answer(String host, int port, String prefix, MemberStatus status)
+    record Answer(String host, int port, String prefix, MemberStatus status, boolean isDiskFull)
     {
     }
 
@@ -48,11 +48,14 @@ final class HttpStatus
      *
      * @param context   names the cluster and its members.
      * @param timeoutNs longest time to wait.
+     * @param fullDisks gets the ids of the members that say that their disk is full.
      * @return null if one of them does not answer over HTTP. It may still answer clients.
      */
-    static ClusterStatus of(final ClientContext context, final long timeoutNs)
+    static ClusterStatus of(final ClientContext context, final long timeoutNs, final List<Integer> fullDisks)
     {
         final List<Answer> answers = ask(context, Math.min(timeoutNs, TIMEOUT_NS));
+        answers.stream().filter(answer -> null != answer && answer.isDiskFull)
+            .forEach(answer -> fullDisks.add(answer.status.nodeId()));
         return answers.contains(null) ?
             null : new ClusterStatus(answers.stream().map(Answer::status).toList(), List.of());
     }
@@ -93,7 +96,8 @@ final class HttpStatus
                 new JSONObject(StatusRequest.send(host, port, prefix + StatusRequest.PATH, timeoutNs)));
             final boolean isWanted = memberId == status.number("memberId") &&
                 context.clusterId() == status.number("clusterId") && context.groupId() == status.number("groupId");
-            return isWanted ? new Answer(host, port, prefix, status.member()) : null;
+            return isWanted ?
+                new Answer(host, port, prefix, status.member(), status.values.optBoolean("isDiskFull")) : null;
         }
         catch (final IOException | RuntimeException ignore)
         {

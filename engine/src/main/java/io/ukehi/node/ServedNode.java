@@ -159,6 +159,10 @@ final class ServedNode implements ServedMember
         {
             return "the member does not answer";
         }
+        if (parts.storage.log.isFull())
+        {
+            return "the member's disk is full: make room for its data directory";
+        }
         final NodeRole role = role();
         if (NodeRole.LEADER != role && NodeRole.FOLLOWER != role)
         {
@@ -219,6 +223,7 @@ final class ServedNode implements ServedMember
             status.put(camelCase(kind.label()), report.get(kind));
         }
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
+        status.put("isDiskFull", parts.storage.log.isFull());
         status.put("stateDigest", hex(report.stateDigest));
         status.put("commitTimes", valuesOf(parts.agent.commitTimes()));
         status.put("forceTimes", valuesOf(parts.storage.log.forceTimes()));
@@ -341,6 +346,7 @@ final class ServedNode implements ServedMember
         final SegmentedLog log = parts.storage.log;
         if (null != log)
         {
+            metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
             metrics.histogram("ukehi_force_duration_seconds",
                 "Time in which the disk made a batch of entries durable", log.forceTimes());
         }

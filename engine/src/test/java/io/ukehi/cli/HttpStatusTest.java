@@ -11,6 +11,7 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,10 +55,11 @@ class HttpStatusTest
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
             assertNotNull(node);
-            assertEquals(asking.clusterStatus(TIMEOUT_NS), HttpStatus.of(client, TIMEOUT_NS));
-            assertNull(HttpStatus.of(new ClientContext().endpoints("2=localhost:" + ports[1]), TIMEOUT_NS));
-            assertNull(HttpStatus.of(new ClientContext().endpoints("1=ipc"), TIMEOUT_NS));
-            assertNull(HttpStatus.of(client.clusterId(2), TIMEOUT_NS));
+            assertEquals(asking.clusterStatus(TIMEOUT_NS), HttpStatus.of(client, TIMEOUT_NS, List.of()));
+            assertNull(
+                HttpStatus.of(new ClientContext().endpoints("2=localhost:" + ports[1]), TIMEOUT_NS, List.of()));
+            assertNull(HttpStatus.of(new ClientContext().endpoints("1=ipc"), TIMEOUT_NS, List.of()));
+            assertNull(HttpStatus.of(client.clusterId(2), TIMEOUT_NS, List.of()));
         }
     }
 
@@ -67,7 +69,7 @@ class HttpStatusTest
         try (UkehiNode node = launch("off"))
         {
             assertNotNull(node);
-            assertNull(HttpStatus.of(client, TIMEOUT_NS));
+            assertNull(HttpStatus.of(client, TIMEOUT_NS, List.of()));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import org.agrona.BitUtil;
+import org.agrona.ErrorHandler;
 
 /** Settings of a {@link SegmentedLog}. Fluent; {@link #conclude()} checks them as a whole. */
 public final class LogConfig
@@ -30,6 +31,14 @@ public final class LogConfig
     boolean hasSnapshots;
     long bootId;
     long logId;
+    ErrorHandler errorHandler = error -> {};
+
+    /** Learns that the disk has become full, usually on the flusher's thread. */
+    public LogConfig errorHandler(final ErrorHandler handler)
+    {
+        errorHandler = handler;
+        return this;
+    }
 
     /** Length of a segment file in bytes; a multiple of 4096 that holds an entry of {@link #maxPayloadLength}. */
     public LogConfig segmentLength(final int bytes)

@@ -226,6 +226,12 @@ final class SegmentSupply implements AutoCloseable
         {
             discardPreparing();
             fullNs = clock.nanoTime();
+            if (!isFull)
+            {
+                config.errorHandler.onError(new StorageFullException("the disk is full: the log needs " +
+                    config.segmentLength + " bytes for its next file, and takes no entries after the present one. " +
+                    "Make room, and the member goes on: " + ex.getMessage(), ex));
+            }
             isFull = true;
         }
         return 1;

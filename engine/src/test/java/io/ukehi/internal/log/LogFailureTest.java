@@ -182,6 +182,10 @@ class LogFailureTest
         final long operations = disk.operations();
         harness.pump();
         assertEquals(operations, disk.operations());
+        harness.nowNs += 1_000_000_000L;
+        harness.pump();
+        assertEquals(1, harness.errors.size(), "reported once");
+        assertTrue(harness.errors.getFirst().getMessage().startsWith("the disk is full"));
 
         disk.capacity(SimDisk.UNBOUNDED);
         assertEquals(SegmentedLog.STORAGE_FULL, harness.history.append(harness.log, 400));

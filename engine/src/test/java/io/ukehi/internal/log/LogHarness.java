@@ -7,6 +7,8 @@ import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** A log, what it should hold, and the hand that turns its flusher. */
@@ -24,6 +26,7 @@ public final class LogHarness implements AutoCloseable
     CorruptionPolicy policy = CorruptionPolicy.REFUSE_START;
     public LogHistory history = new LogHistory();
     public SegmentedLog log;
+    final List<Throwable> errors = new ArrayList<>();
     long nowNs;
 
     public LogHarness(final Storage storage, final Durability durability)
@@ -53,7 +56,8 @@ public final class LogHarness implements AutoCloseable
     {
         log = SegmentedLog.open(
             storage,
-            config(durability).segmentLength(segmentLength).bootId(bootId).corruptionPolicy(policy),
+            config(durability).segmentLength(segmentLength).bootId(bootId).corruptionPolicy(policy)
+                .errorHandler(errors::add),
             () -> nowNs);
         return this;
     }
