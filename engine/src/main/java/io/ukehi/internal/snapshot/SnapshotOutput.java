@@ -84,6 +84,12 @@ public final class SnapshotOutput implements SnapshotJob
         this.term = term;
         this.chunkLength = chunkLength;
         this.isReceived = false;
+        if (null != ring)
+        {
+            // Commands may be waiting for this snapshot, so it does not wait for the helper and its disk.
+            this.ring = ChunkRing.of(chunkLength, ring);
+            giveRoom();
+        }
     }
 
     /** As above, for a snapshot that a leader offers. */
@@ -146,7 +152,7 @@ public final class SnapshotOutput implements SnapshotJob
     /** Whether the next chunk can be stored now. */
     public boolean hasRoom()
     {
-        return isReady() && nextChunk < chunkLimit;
+        return (!isReceived || isReady()) && nextChunk < chunkLimit;
     }
 
     /** The memory for the next snapshot, after this one has ended; null if it was never needed. */
