@@ -1,6 +1,7 @@
 package io.ukehi.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CommonContext;
@@ -15,6 +16,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -172,6 +174,45 @@ class DriverRestartTest
         final long second = offer(client);
         cluster.await(client, ends, "a reply", () -> ends.has(second));
         assertEquals(Outcome.COMMITTED, ends.of(second).outcome());
+    }
+
+    @Test
+    void shouldLaunchAnotherDriverWhenTheThreadOfItsOwnHasEnded()
+    {
+        final Set<Thread> others = Thread.getAllStackTraces().keySet();
+        final UkehiClient client = cluster.connect(context().embeddedDriver(true));
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> !others.contains(thread) && "ukehi-client-driver".equals(thread.getName()))
+            .forEach(Thread::interrupt);
+        cluster.await(client, ends, "another driver", () -> 1 == client.stats().driversLost());
+        cluster.await(client, ends, "the leader", () -> UkehiClient.State.CONNECTED == client.state());
+        final long id = offer(client);
+        cluster.await(client, ends, "a reply", () -> ends.has(id));
+        assertEquals(Outcome.COMMITTED, ends.of(id).outcome());
+    }
+
+    @Test
+    void shouldNotDeleteTheFilesOfARunningDriver()
+    {
+        driver = launchDriver();
+        assertRefused("a media driver runs in " + directory + " already");
+        assertTrue(CommonContext.newCncFile(directory).exists());
+    }
+
+    @Test
+    void shouldNotDeleteFilesThatNoDriverHasWritten()
+    {
+        final File other = new File(directory, "letters");
+        assertTrue(other.mkdirs());
+        assertRefused("a media driver would delete the files in " + directory);
+        assertTrue(other.exists());
+    }
+
+    private void assertRefused(final String reason)
+    {
+        final String message = assertThrows(
+            UkehiClientException.class, () -> cluster.connect(context().embeddedDriver(true))).getMessage();
+        assertTrue(message.contains(reason), message);
     }
 
     @Test

@@ -11,9 +11,12 @@ import io.ukehi.internal.Doorbell;
 import io.ukehi.internal.DriverDirectory;
 import io.ukehi.internal.InProcessClock;
 import io.ukehi.internal.MemberDriver;
+import io.ukehi.internal.media.DriverThreads;
+import io.ukehi.internal.media.NamedDirectory;
 import java.nio.MappedByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
@@ -47,6 +50,7 @@ public final class AeronLink implements AutoCloseable
     /** Of a driver that the client launches, unless the application has named it. */
     private DriverDirectory ownDirectory;
     private MediaDriver driver;
+    private DriverThreads threads;
     /** Null as {@link OwnDriver#of} says. */
     private final OwnDriver ownDriver;
     private Aeron aeron;
@@ -86,6 +90,7 @@ public final class AeronLink implements AutoCloseable
             if (null != driver)
             {
                 aeronContext.epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
+                    .awaitingIdleStrategy(threads.awaiting(() -> LockSupport.parkNanos(MIN_REST_NS)))
                     .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);
             }
             if (null != ownDriver)
@@ -114,7 +119,15 @@ public final class AeronLink implements AutoCloseable
 
     private MediaDriver launchDriver()
     {
-        final MediaDriver.Context driverContext = new MediaDriver.Context()
+        final String obstacle =
+            null == ctx.aeronDirectoryName() ? null : NamedDirectory.obstacle(ctx.aeronDirectoryName());
+        if (null != obstacle)
+        {
+            throw new IllegalStateException(obstacle + ". This client starts its own driver: remove " +
+                "ukehi.client.aeron.dir, or name another directory");
+        }
+        threads = new DriverThreads(Thread::new, Thread::new);
+        final MediaDriver.Context driverContext = threads.applyTo(new MediaDriver.Context())
             .threadingMode(ThreadingMode.SHARED)
             .asyncExecutorIdleStrategy(new BackoffIdleStrategy(1, 1, MIN_REST_NS, MAX_REST_NS))
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
@@ -156,7 +169,7 @@ public final class AeronLink implements AutoCloseable
         {
             return false;
         }
-        return null == aeron || aeron.isClosed() ||
+        return null == aeron || aeron.isClosed() || null != driver && threads.hasEnded() ||
             isSilent && driverStartMs != startOfDriver(directory());
     }
 
@@ -170,7 +183,7 @@ public final class AeronLink implements AutoCloseable
         drop();
         try
         {
-            if (!ctx.embeddedDriver() && !isDriverActive(ctx.aeronDirectoryName()))
+            if (!ctx.embeddedDriver() && !NamedDirectory.isActive(ctx.aeronDirectoryName()))
             {
                 return false;
             }
@@ -191,16 +204,11 @@ public final class AeronLink implements AutoCloseable
     public static List<String> findDrivers(final List<ClientEndpoint> members)
     {
         final String standard = CommonContext.getAeronDirectoryName();
-        final List<String> found = isDriverActive(standard) ? List.of() :
+        final List<String> found = NamedDirectory.isActive(standard) ? List.of() :
             members.stream().filter(ClientEndpoint::isIpc)
                 .flatMap(member -> MemberDriver.find(standard, member.memberId()).stream())
-                .filter(AeronLink::isDriverActive).toList();
+                .filter(NamedDirectory::isActive).toList();
         return found.isEmpty() ? List.of(standard) : found;
-    }
-
-    static boolean isDriverActive(final String directoryName)
-    {
-        return files(directoryName).isDriverActive(CommonContext.DEFAULT_DRIVER_TIMEOUT_MS, message -> {});
     }
 
     /**

@@ -53,7 +53,7 @@ final class DriverSleep implements OwnDriver
         final MediaDriver launched = MediaDriver.launch(sockets.applyTo(context.threadingMode(ThreadingMode.INVOKER)));
         runner = new AgentRunner(driverIdle(), launched.context().errorHandler(), null,
             new DriverAgent(new InvokedDriver(launched.sharedAgentInvoker(), sockets)));
-        AgentRunner.startOnThread(runner);
+        AgentRunner.startOnThread(runner, context.sharedThreadFactory());
         return launched;
     }
 

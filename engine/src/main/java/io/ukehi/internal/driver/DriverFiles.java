@@ -18,7 +18,7 @@ final class DriverFiles
     private final File[] files;
     private long lookNs;
 
-    /** @param directoryName of a driver that was just launched. */
+    /** @param directoryName of a driver that runs. */
     DriverFiles(final String directoryName, final long nowNs)
     {
         this.directoryName = directoryName;

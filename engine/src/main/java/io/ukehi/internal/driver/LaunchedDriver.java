@@ -8,6 +8,7 @@ import io.ukehi.internal.DriverDirectory;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.events.LinkErrors;
 import io.ukehi.internal.media.DriverSockets;
+import io.ukehi.internal.media.DriverThreads;
 import io.ukehi.internal.media.InvokedDriver;
 import io.ukehi.internal.media.SteadyInvoker;
 import java.nio.MappedByteBuffer;
@@ -47,6 +48,7 @@ final class LaunchedDriver implements AutoCloseable
         final DriverSettings settings,
         final long neededLength,
         final DriverSockets sockets,
+        final DriverThreads threads,
         final IdleStrategy executorIdle,
         final ErrorLog errors,
         final NanoClock clock)
@@ -57,7 +59,8 @@ final class LaunchedDriver implements AutoCloseable
         try
         {
             driver = NodeDriver.open(
-                settings, directoryName, sockets, FileDescriptors.of(settings, clock), executorIdle, linkErrors, clock);
+                settings, directoryName, threads.applyTo(sockets.applyTo(new MediaDriver.Context())),
+                FileDescriptors.of(settings, clock), executorIdle, linkErrors, clock);
         }
         catch (final NetworkException ex)
         {

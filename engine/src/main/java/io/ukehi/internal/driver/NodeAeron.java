@@ -9,6 +9,7 @@ import io.ukehi.internal.Sleeper;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.events.LinkErrors;
 import io.ukehi.internal.media.DriverSockets;
+import io.ukehi.internal.media.DriverThreads;
 import io.ukehi.internal.media.InvokedDriver;
 import io.ukehi.internal.media.SteadyInvoker;
 import io.ukehi.internal.transport.AeronPeers;
@@ -62,7 +63,8 @@ public final class NodeAeron implements PeerLink, AutoCloseable
     private DriverDirectory directory;
     private String directoryName;
     private MediaDriver driver;
-    /** Of the node's own driver; null for another one. */
+    private final DriverThreads threads;
+    /** Null for the driver of several groups, which looks for itself. */
     private DriverFiles files;
     private InvokedDriver invokedDriver;
     private Aeron aeron;
@@ -107,6 +109,7 @@ public final class NodeAeron implements PeerLink, AutoCloseable
         this.executor = new ExecutorSleep(null == sleeper ? () -> {} : sleeper::wake);
         this.settings = settings;
         this.shared = settings.shared();
+        this.threads = null == shared ? NodeDriver.newThreads() : shared.threads;
         this.directoryName = settings.directoryName();
         this.peersContext = peersContext.listener(new PeerErrors());
         this.gatewayConfig = gatewayConfig;
@@ -157,8 +160,9 @@ public final class NodeAeron implements PeerLink, AutoCloseable
         final DriverSockets sockets = new DriverSockets(sleeper);
         directory = SharedMemory.take(settings, directoryName, peersContext.lengthPerPeer(), errors);
         directoryName = null == directory ? directoryName : directory.name();
-        driver = NodeDriver.open(settings, directoryName, sockets, descriptors, executor.idle(), linkErrors, clock);
-        files = null == driver ? null : new DriverFiles(directoryName, clock.nanoTime());
+        driver = NodeDriver.open(settings, directoryName, threads.applyTo(sockets.applyTo(new MediaDriver.Context())),
+            descriptors, executor.idle(), linkErrors, clock);
+        files = new DriverFiles(directoryName, clock.nanoTime());
         final AgentInvoker driverInvoker = null == driver || null == driver.sharedAgentInvoker() ? null :
             new SteadyInvoker(driver.sharedAgentInvoker(), linkErrors);
         invokedDriver = null == driverInvoker ? null : new InvokedDriver(driverInvoker, sockets);
@@ -257,10 +261,15 @@ public final class NodeAeron implements PeerLink, AutoCloseable
      *
      * @param nowNs monotonic.
      * @return work done, 0 if there was none.
-     * @throws NetworkException if there was no driver for a minute.
+     * @throws NetworkException if there was no driver for a minute, or a thread of the driver has failed.
      */
     public int doWork(final long nowNs)
     {
+        if (null != threads.failure())
+        {
+            throw new NetworkException("the media driver has failed. Check that there is room in " + directoryName +
+                ", and start the member again: " + threads.failure(), threads.failure());
+        }
         if (isOpen)
         {
             final int workCount = invoke();
@@ -282,7 +291,12 @@ public final class NodeAeron implements PeerLink, AutoCloseable
         {
             return shared.loss();
         }
-        return null != files && files.areGone(nowNs) ? files.loss() : aeronErrors.fatal();
+        if (null != aeronErrors.fatal() || null == files || !files.areGone(nowNs))
+        {
+            return aeronErrors.fatal();
+        }
+        return settings.isExternal() ?
+            new IllegalStateException(files.loss().getMessage() + ". Start the driver again") : files.loss();
     }
 
     private void onLost(final Throwable reason, final long nowNs)

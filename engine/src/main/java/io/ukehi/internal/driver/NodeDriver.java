@@ -1,25 +1,20 @@
 package io.ukehi.internal.driver;
 
 import io.aeron.Aeron;
-import io.aeron.CncFileDescriptor;
-import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.InProcessClock;
-import io.ukehi.internal.media.DriverSockets;
+import io.ukehi.internal.media.DriverThreads;
+import io.ukehi.internal.media.NamedDirectory;
 import io.ukehi.internal.threads.NodeThread;
-import java.io.File;
-import java.nio.MappedByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.ErrorHandler;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The media driver of a node: its own, or the one in its settings. */
 final class NodeDriver
@@ -48,7 +43,7 @@ final class NodeDriver
     static MediaDriver open(
         final DriverSettings settings,
         final String directoryName,
-        final DriverSockets sockets,
+        final MediaDriver.Context driverContext,
         final FileDescriptors descriptors,
         final IdleStrategy executorIdle,
         final ErrorHandler errors,
@@ -59,13 +54,14 @@ final class NodeDriver
             awaitExternal(directoryName, clock);
             return null;
         }
-        if (!settings.isDirectoryOwn())
+        final String obstacle = settings.isDirectoryOwn() ? null : NamedDirectory.obstacle(directoryName);
+        if (null != obstacle)
         {
-            refuseRunning(directoryName);
+            throw new NetworkException(
+                obstacle + ": another directory, or ukehi.driver.mode = EXTERNAL, is needed", null);
         }
         try
         {
-            final MediaDriver.Context driverContext = sockets.applyTo(new MediaDriver.Context());
             return launch(
                 settings, directoryName, descriptors.limitStreams(driverContext, settings), executorIdle, errors);
         }
@@ -102,7 +98,6 @@ final class NodeDriver
             .publicationUnblockTimeoutNs(
                 Math.max(livenessTimeoutNs + SLACK_NS, driverContext.publicationUnblockTimeoutNs()))
             .aeronDirectoryName(directoryName)
-            .sharedThreadFactory(runnable -> new NodeThread(runnable, ""))
             .threadingMode(settings.isInvoked() ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
             .sharedIdleStrategy(settings.idleStrategy().get())
             .asyncExecutorIdleStrategy(
@@ -126,7 +121,7 @@ final class NodeDriver
     private static void awaitExternal(final String directoryName, final NanoClock clock)
     {
         final long deadlineNs = clock.nanoTime() + EXTERNAL_TIMEOUT_NS;
-        while (!isActive(directoryName))
+        while (!NamedDirectory.isActive(directoryName))
         {
             if (clock.nanoTime() - deadlineNs > 0)
             {
@@ -136,35 +131,9 @@ final class NodeDriver
         }
     }
 
-    private static boolean isActive(final String directoryName)
+    /** For a node's own driver. */
+    static DriverThreads newThreads()
     {
-        return CommonContext.isDriverActive(
-            new File(directoryName), CommonContext.DEFAULT_DRIVER_TIMEOUT_MS, message -> {});
-    }
-
-    /** A driver clears its directory when it starts, so it must not start in that of another one. */
-    private static void refuseRunning(final String directoryName)
-    {
-        if (isActive(directoryName) && isProcessAlive(directoryName))
-        {
-            throw new NetworkException("a media driver runs in " + directoryName + " already: another directory, or " +
-                "ukehi.driver.mode = EXTERNAL, is needed", null);
-        }
-    }
-
-    /** The directory of a killed driver looks alive for some seconds. */
-    private static boolean isProcessAlive(final String directoryName)
-    {
-        final MappedByteBuffer file = IoUtil.mapExistingFile(
-            CommonContext.newCncFile(directoryName), CncFileDescriptor.CNC_FILE);
-        try
-        {
-            final UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(file);
-            return ProcessHandle.of(CncFileDescriptor.pid(metaData)).map(ProcessHandle::isAlive).orElse(false);
-        }
-        finally
-        {
-            IoUtil.unmap(file);
-        }
+        return new DriverThreads(task -> new NodeThread(task, ""), Thread::new);
     }
 }

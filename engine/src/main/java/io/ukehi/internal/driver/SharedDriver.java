@@ -4,7 +4,7 @@ import io.ukehi.internal.Sleeper;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.events.LinkErrors;
 import io.ukehi.internal.media.DriverSockets;
-import io.ukehi.internal.threads.NodeThread;
+import io.ukehi.internal.media.DriverThreads;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -39,6 +39,7 @@ public final class SharedDriver implements AutoCloseable
     {
     }
 
+    final DriverThreads threads = NodeDriver.newThreads();
     private final NanoClock clock;
     private final Sleeper sleeper = new Sleeper();
     private final ExecutorSleep executor = new ExecutorSleep(sleeper::wake);
@@ -84,7 +85,7 @@ public final class SharedDriver implements AutoCloseable
         retryNs = clock.nanoTime();
         launcher = () -> new LaunchedDriver(all, groupCount * lengthPerPeer,
             new DriverSockets(isWaiting ? sleeper : null).onStream(groupNews::onDatagram),
-            executor.idle(), errors, clock);
+            threads, executor.idle(), errors, clock);
         try
         {
             launch();
@@ -95,7 +96,8 @@ public final class SharedDriver implements AutoCloseable
             throw ex;
         }
         runner = new AgentRunner(isWaiting ? new Idle() : settings.idleStrategy().get(), errors, null, new Cycle());
-        final NodeThread thread = new NodeThread(runner, "ukehi-node-" + settings.memberId() + "-driver");
+        final Thread thread = threads.newThread(runner);
+        thread.setName("ukehi-node-" + settings.memberId() + "-driver");
         thread.start();
     }
 
@@ -210,7 +212,11 @@ public final class SharedDriver implements AutoCloseable
     /** For a thread that waits for the driver's answer to a command. */
     IdleStrategy awaiting()
     {
-        return new Awaiting();
+        return threads.awaiting(() ->
+        {
+            wake();
+            LockSupport.parkNanos(ANSWER_POLL_NS);
+        });
     }
 
     private void wakeGroups(final long woken)
@@ -308,28 +314,6 @@ public final class SharedDriver implements AutoCloseable
         {
             looking.reset();
             sleepNs = MIN_SLEEP_NS;
-        }
-    }
-
-    private final class Awaiting implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            wake();
-            LockSupport.parkNanos(ANSWER_POLL_NS);
-        }
-
-        @Override
-        public void reset()
-        {
-            // Nothing is kept.
         }
     }
 

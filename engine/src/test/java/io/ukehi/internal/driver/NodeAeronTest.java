@@ -15,15 +15,18 @@ import io.ukehi.internal.transport.PeerEndpoint;
 import io.ukehi.node.TestCluster;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that has lost its driver. */
 class NodeAeronTest
@@ -32,7 +35,9 @@ class NodeAeronTest
 
     @TempDir
     private Path directory;
-    private final List<Throwable> errors = new ArrayList<>();
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private volatile boolean isFailing;
+    private SharedDriver shared;
     private long nowNs;
     private MediaDriver driver;
     private NodeAeron aeron;
@@ -46,8 +51,12 @@ class NodeAeronTest
 
     private void open(final boolean isExternal)
     {
-        final DriverSettings settings = new DriverSettings(1, 0, false, 128, isExternal, !isExternal,
-            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new);
+        open(new DriverSettings(1, 0, false, 128, isExternal, !isExternal,
+            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new));
+    }
+
+    private void open(final DriverSettings settings)
+    {
         aeron = new NodeAeron(
             settings, new AeronPeersContext().endpoint(new PeerEndpoint(1, "localhost", 1)),
             new ClientGatewayConfig().nodeId(1), client -> {}, new ErrorLog(errors::add), new DropCounters(),
@@ -75,7 +84,42 @@ class NodeAeronTest
     {
         aeron.closeLinks();
         aeron.close();
-        CloseHelper.close(driver);
+        CloseHelper.closeAll(driver, shared);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopWhenAnErrorEndsTheThreadOfTheDriver(final boolean isShared)
+    {
+        final Error fault = new InternalError("a fault occurred in an unsafe memory access");
+        final IdleStrategy failing = NodeDriver.newThreads().awaiting(() ->
+        {
+            if (isFailing)
+            {
+                throw fault;
+            }
+            Thread.yield();
+        });
+        final DriverSettings settings = new DriverSettings(
+            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing);
+        shared = isShared ?
+            new SharedDriver(settings, 2, 0, false, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) : null;
+        open(settings.sharing(shared, 0));
+        isFailing = true;
+        final NetworkException thrown = assertThrows(
+            NetworkException.class, () -> TestCluster.await(() -> aeron.doWork(nowNs) < 0));
+        assertEquals(fault, thrown.getCause());
+    }
+
+    @Test
+    void shouldNoticeThatTheFilesOfAnExternalDriverAreGone()
+    {
+        driver = launchDriver();
+        open(true);
+        IoUtil.delete(directory.resolve("driver").toFile(), false);
+        aeron.doWork(System.nanoTime() + HOUR_NS);
+        assertFalse(aeron.isOpen());
+        assertTrue(errors.get(0).getMessage().endsWith("Start the driver again"), errors::toString);
     }
 
     @Test
