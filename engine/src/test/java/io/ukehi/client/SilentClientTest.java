@@ -77,6 +77,18 @@ class SilentClientTest extends FakeClusterTest
     }
 
     @Test
+    void shouldSayThatTheDiskOfTheLeaderWasFull()
+    {
+        leader.handler = (node, id, bytes, offset, length) ->
+        {
+            node.reject(id, ReplyCode.REJECTED_STORAGE);
+            node.reject(id, ReplyCode.SESSION_LOST);
+        };
+        final String message = assertThrows(OutcomeUnknownException.class, this::request).getMessage();
+        assertTrue(message.contains("make room on its disk"), message);
+    }
+
+    @Test
     void shouldSayThatTheSessionEndedBeforeTheReply()
     {
         leader.handler = (node, id, bytes, offset, length) -> node.reject(id, ReplyCode.SESSION_LOST);
