@@ -184,8 +184,8 @@ public interface StateMachine
 
     /**
      * Whether commands may be applied while a {@link SnapshotTask} writes the frozen state. If not, commands wait until
-     * it has ended. So that no client waits, the leader then takes no snapshots; after a while it hands over leadership
-     * and takes one as a follower. Clients wait only if no other member can lead.
+     * it has ended. So the leader then takes only snapshots of up to 4 MiB. For a longer one it hands over leadership
+     * after a while, and takes it as a follower. Clients wait for that only if no other member can lead.
      * <p>
      * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks at least
      * after each MiB of commands. It then writes the rest at full speed, and commands wait while the answer is false.

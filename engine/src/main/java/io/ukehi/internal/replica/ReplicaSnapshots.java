@@ -29,6 +29,9 @@ final class ReplicaSnapshots
     /** If clients would have to wait for a snapshot, a leader skips this many before it hands over leadership. */
     private static final int SPARED = 8;
 
+    /** A snapshot up to this length is only copied to memory while clients wait, which is quicker than an election. */
+    private static final int SHORT_LENGTH = 4 * 1024 * 1024;
+
     /** Shortest slice. For less it would not be worth to continue the task in this cycle. */
     private static final int MIN_SLICE_LENGTH = 4 * 1024;
 
@@ -44,11 +47,12 @@ final class ReplicaSnapshots
     private final RaftLog log;
     private final CommandApplier applier;
     private final SnapshotSchedule schedule;
+    private final SkippedSnapshots skipped;
     private final RateLimit rate;
     private boolean isOffered = true;
     private boolean isAsked;
-    private int sparedCount;
-    private long sparedIndex;
+    /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
+    private boolean hasHandedOver;
 
     // The snapshot that is being taken.
     private SnapshotOutput output;
@@ -78,6 +82,7 @@ final class ReplicaSnapshots
         this.log = log;
         this.applier = applier;
         this.schedule = new SnapshotSchedule(policy, memberId);
+        this.skipped = new SkippedSnapshots(policy);
         this.rate = new RateLimit(policy.bytesPerSecond(), BURST_SLICES * (long)policy.sliceLength());
         this.exchange = new SnapshotExchange(store, log, this);
     }
@@ -219,34 +224,30 @@ final class ReplicaSnapshots
 
     private boolean isDue(final Raft raft, final long nowNs)
     {
-        return isOffered &&
+        return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
             schedule.isDue(applier.appliedIndex(), applier.appliedBytes(), store.newest(), nowNs) &&
-            !isSpared(raft);
+            !isSpared(raft, nowNs));
     }
 
     /**
-     * Whether a leader skips a snapshot because its clients would have to wait. After several skipped ones it hands
-     * over leadership, and takes one as a follower. If no member takes over for as long again, it takes one itself.
+     * Whether a leader skips a long snapshot because its clients would have to wait. After several skipped ones it
+     * hands over leadership, and takes one as a follower. If no member takes over for as long again, it takes one
+     * itself. An operator waits only for one attempt to hand over.
      */
-    private boolean isSpared(final Raft raft)
+    private boolean isSpared(final Raft raft, final long nowNs)
     {
         if (Role.LEADER != raft.role() || applier.isAppliedDuringSnapshot() ||
-            1 == raft.configuration().members().length)
+            1 == raft.configuration().members().length || lastLength() <= SHORT_LENGTH)
         {
-            sparedCount = 0;
             return false;
         }
-        if (sparedIndex != applier.appliedIndex())
+        ask();
+        skipped.add(applier.appliedIndex(), applier.appliedBytes(), nowNs);
+        if (isOffered && !hasHandedOver && (schedule.isRequested() || skipped.count() >= SPARED))
         {
-            sparedIndex = applier.appliedIndex();
-            sparedCount++;
-            ask();
-            if (isOffered && (schedule.isRequested() || SPARED == sparedCount))
-            {
-                raft.transferLeadership();
-            }
+            hasHandedOver = raft.transferLeadership();
         }
-        return sparedCount < 2 * SPARED;
+        return !isOffered || raft.isTransferring() || !schedule.isRequested() && skipped.count() < 2 * SPARED;
     }
 
     /** Finds out whether the state machine has snapshots at all, before the leader hands over leadership for one. */
@@ -283,6 +284,8 @@ final class ReplicaSnapshots
         }
         turnNs = nowNs;
         isUrgent = false;
+        hasHandedOver = false;
+        skipped.clear();
         if (applier.isAppliedDuringSnapshot())
         {
             turnNs += schedule.turnNs(raft, expectedLength(task));
@@ -303,10 +306,11 @@ final class ReplicaSnapshots
     private long expectedLength(final SnapshotTask task)
     {
         final long expected = task.expectedLength();
-        if (expected > 0)
-        {
-            return expected + applier.timers().encodedLength();
-        }
+        return expected > 0 ? expected + applier.timers().encodedLength() : lastLength();
+    }
+
+    private long lastLength()
+    {
         // The first snapshot is probably no longer than the log from which its state was built.
         return null == store.newest() ? applier.appliedBytes() : store.newest().contentLength();
     }
