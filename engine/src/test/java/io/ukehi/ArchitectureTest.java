@@ -100,7 +100,7 @@ class ArchitectureTest
             "internal.transport',                                                        'agrona aeron'",
         "internal.events,       'internal.raft',                                         'agrona'",
         "internal.streams,      'codecs.client codecs.entry internal.push internal.raft internal.replica " +
-            "internal.snapshot internal.statemachine',                                   'agrona'",
+            "internal.consensus internal.snapshot internal.statemachine',                                   'agrona'",
         "internal.requests,     'raft codecs.client internal.consensus internal.driver internal.events " +
             "internal.link internal.raft internal.replica internal.streams internal.transport', 'agrona'",
         "internal.threads,      'internal.log internal.statemachine',                    'agrona'",
@@ -108,7 +108,7 @@ class ArchitectureTest
         "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
         "internal.repair,       'fencing log internal',                                  'agrona'",
         "internal.options,      'client kv partition internal.http',                     'agrona picocli'",
-        "internal.store,        'client codecs.client kv statemachine tap internal.options internal.http', " +
+        "internal.store,        'client codecs.client kv push statemachine tap internal.options internal.http', " +
             "'agrona picocli json'",
         "internal.offline,      'log internal',                                          'agrona picocli'",
         "internal.doctor,       'node kv internal',                                      'picocli management'",
@@ -117,7 +117,7 @@ class ArchitectureTest
         "push,                  '',                                                      'agrona'",
         "internal.client,       'push codecs.client internal.link internal.media',       'agrona aeron'",
         "client,                'push codecs.client internal.client',                    'agrona aeron'",
-        "tap,                   'client codecs.client internal.client statemachine',         'agrona aeron'",
+        "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
         "partition,             'client',                                                'agrona'",
         "kv,                    'statemachine client push codecs.client',                'agrona'",
         "check,                 '',                                                      'agrona'",

@@ -288,7 +288,10 @@ final class ClientCore implements ResponseHandler
         work += clusters.doWork(nowNs);
         work += clusters.isSplit() ? 0 : leader.doWork(nowNs);
         work += queries.doWork(nowNs, listeners);
-        work += pushes.doWork(leader.isFound() ? stats.connects : 0, session.id(), nowNs);
+        // Until all members have answered, the leader may be a stray member of another cluster.
+        final boolean isLed = leader.isFound() && clusters.isSettled();
+        pushes.identity(isLed ? clusters.identityOf(leader.member()) : 0);
+        work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
         if (session.isOver(nowNs))
         {
             sayGoodbye();

@@ -75,6 +75,12 @@ final class MemberClusters
         }
     }
 
+    /** The identity that a member has sent last. */
+    long identityOf(final int member)
+    {
+        return identities[member];
+    }
+
     private boolean findSplit()
     {
         long first = 0;

@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.aeron.Publication;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.client.LeaderFinder;
+import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import org.agrona.DirectBuffer;
@@ -258,8 +259,8 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     /**
      * Receives the messages that the state machine publishes on a topic. Otherwise as {@link #receive}.
      *
-     * @param fromNumber of the first message wanted; 0 for the next one that is published. To go on after a restart:
-     *                   {@link PushSubscription#nextNumber()} of before.
+     * @param fromNumber of the first message wanted; 0 for the next one that is published. A number beyond that
+     *                   leads to {@link PushListener#onOtherHistory}.
      * @return the subscription, to be closed if no more messages are wanted.
      */
     public PushSubscription subscribe(final long topic, final long fromNumber, final PushListener listener)
@@ -268,12 +269,18 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
         return core.pushes.toTopic(false, topic, fromNumber, 0, new byte[0], listener);
     }
 
+    /** Receives the messages of a topic from the {@link PushSubscription#position()} of an earlier subscription on. */
+    public PushSubscription subscribe(final long topic, final Position from, final PushListener listener)
+    {
+        return subscribe(topic, from, 0, new byte[0], listener);
+    }
+
     /**
      * Receives the messages of a topic that an entry of the log, or a later one, has caused. If the cluster does not
      * have all of them, because the topic began later or messages were dropped, the first call is {@link
      * PushListener#onMissed} from 0 on.
      *
-     * @param fromIndex    of the entry, 1 or more.
+     * @param fromIndex    of the entry, from 1 to that of the next entry.
      * @param filterOffset at which a message must have the bytes of the filter, 0 to 8,192. The leader leaves out the
      *                     others, whose numbers are missing then.
      * @param filter       0 to 8,192 bytes.
@@ -287,12 +294,19 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
         final PushListener listener)
     {
         checkFrom(fromIndex - 1);
+        return subscribe(topic, Position.ofIndex(fromIndex), filterOffset, filter, listener);
+    }
+
+    /** As {@link #subscribeSince}, from the {@link PushSubscription#position()} of an earlier subscription on. */
+    public PushSubscription subscribe(
+        final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
+    {
         if (filterOffset < 0 || filterOffset > MAX_FILTER || filter.length > MAX_FILTER)
         {
             throw new IllegalArgumentException("a filter has 0 to " + MAX_FILTER + " bytes, at an offset within 0.." +
                 MAX_FILTER + ": " + filter.length + " bytes at " + filterOffset);
         }
-        return core.pushes.toTopic(true, topic, fromIndex, filterOffset, filter, listener);
+        return core.pushes.toTopic(topic, from, filterOffset, filter, listener);
     }
 
     private static void checkFrom(final long from)

@@ -7,6 +7,7 @@ import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.push.Position;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -351,19 +352,26 @@ public final class KvClient
      * ukehi.push.retention}, which costs each write a little.
      *
      * @param key          to watch, or the prefix; an empty prefix for all keys.
-     * @param fromRevision of the first change wanted; 0 for the next one. To go on after a restart: {@link
-     *                     KvWatch#nextRevision()} of before. To watch what a read has found: one more than its index
-     *                     ({@link UkehiClient#readIndex()}).
+     * @param fromRevision of the first change wanted; 0 for the next one. To watch what a read has found: one more than
+     *                     its index ({@link UkehiClient#readIndex()}). A revision beyond the next one leads to {@link
+     *                     KvWatchListener#onOtherHistory}.
      * @return the watch, to be closed if no more changes are wanted.
      * @throws KvException if not all members know watches yet, because the cluster is being upgraded.
      */
-    public synchronized KvWatch watch(
+    public KvWatch watch(
         final byte[] key, final boolean isPrefix, final long fromRevision, final KvWatchListener listener)
     {
-        if (fromRevision < 0 || key.length > KvCodec.MAX_KEY_LENGTH || !isPrefix && 0 == key.length)
+        return watch(key, isPrefix, Position.ofIndex(fromRevision), listener);
+    }
+
+    /** As {@link #watch(byte[], boolean, long, KvWatchListener)}, from an earlier {@link KvWatch#position()} on. */
+    public synchronized KvWatch watch(
+        final byte[] key, final boolean isPrefix, final Position from, final KvWatchListener listener)
+    {
+        if (key.length > KvCodec.MAX_KEY_LENGTH || !isPrefix && 0 == key.length)
         {
-            throw new IllegalArgumentException("a watch needs a revision of 0 or more and a key of 1 to " +
-                KvCodec.MAX_KEY_LENGTH + " bytes: " + fromRevision + ", " + key.length);
+            throw new IllegalArgumentException(
+                "a watch needs a key of 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes: " + key.length);
         }
         request(KvCodec.encodeWatch(command, 0));
         if (KvStatus.MALFORMED == reply.status())
@@ -371,10 +379,20 @@ public final class KvClient
             throw new KvException(KvStatus.MALFORMED, "not all members of the cluster know watches: upgrade them");
         }
         checkStatus(KvStatus.OK, KvStatus.OK);
-        final long from = 0 == fromRevision ? reply.version() + 1 : fromRevision;
-        final KvWatch watch = new KvWatch(listener, from);
-        watch.subscribe(client, key, isPrefix, from);
-        return watch;
+        final Position first = 0 == from.index() ? Position.ofIndex(reply.version() + 1) : from;
+        return new KvWatch(client::subscribe, key, isPrefix, first, listener);
+    }
+
+    /** As {@link #watch(byte[], boolean, Position, KvWatchListener)}, for one key. */
+    public KvWatch watch(final String key, final Position from, final KvWatchListener listener)
+    {
+        return watch(key.getBytes(UTF_8), false, from, listener);
+    }
+
+    /** As {@link #watch(byte[], boolean, Position, KvWatchListener)}, for all keys with a prefix. */
+    public KvWatch watchPrefix(final String prefix, final Position from, final KvWatchListener listener)
+    {
+        return watch(prefix.getBytes(UTF_8), true, from, listener);
     }
 
     /** As {@link #watch(byte[], boolean, long, KvWatchListener)}, for one key. */

@@ -3,6 +3,7 @@ package io.ukehi.kv;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.client.UkehiClient;
+import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.Arrays;
@@ -13,17 +14,26 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KvWatch implements AutoCloseable
 {
     private final KvWatchListener listener;
-    private PushSubscription subscription;
+    private final PushSubscription subscription;
+    private final byte[] watched;
     private long revision;
 
-    KvWatch(final KvWatchListener listener, final long fromRevision)
+    /** As {@link UkehiClient#subscribe(long, Position, int, byte[], PushListener)}. */
+    interface Topics
     {
-        this.listener = listener;
-        this.revision = fromRevision - 1;
+        PushSubscription subscribe(long topic, Position from, int filterOffset, byte[] filter, PushListener listener);
     }
 
-    void subscribe(final UkehiClient client, final byte[] key, final boolean isPrefix, final long fromRevision)
+    KvWatch(
+        final Topics topics,
+        final byte[] key,
+        final boolean isPrefix,
+        final Position from,
+        final KvWatchListener listener)
     {
+        this.listener = listener;
+        this.watched = key.clone();
+        this.revision = from.index() - 1;
         // A whole key is found together with its length.
         final UnsafeBuffer filter = new UnsafeBuffer(new byte[(isPrefix ? 0 : Short.BYTES) + key.length]);
         if (!isPrefix)
@@ -31,14 +41,26 @@ public final class KvWatch implements AutoCloseable
             filter.putShort(0, (short)key.length, LITTLE_ENDIAN);
         }
         filter.putBytes(filter.capacity() - key.length, key);
-        subscription = client.subscribeSince(KvChanges.TOPIC, fromRevision,
+        subscription = topics.subscribe(KvChanges.TOPIC, from,
             isPrefix ? KvChanges.KEY_OFFSET : KvChanges.KEY_LENGTH_OFFSET, filter.byteArray(), new Messages());
     }
 
-    /** From which revision on a later watch continues. */
+    /**
+     * From where on a later watch of the same keys continues, with each change once. In a listener it is behind the
+     * present change. It also passes the changes of other keys, so store it now and then even if nothing comes.
+     */
+    public Position position()
+    {
+        return subscription.position();
+    }
+
+    /**
+     * From which revision on a later watch misses nothing. In the middle of a transaction it is the revision of that
+     * transaction, whose first changes then come again. {@link #position()} is exact, and names its history.
+     */
     public long nextRevision()
     {
-        return revision + 1;
+        return position().index();
     }
 
     /** Why no changes can come now, for people; null if they can. The client goes on trying. */
@@ -86,6 +108,12 @@ public final class KvWatch implements AutoCloseable
         public void onMissed(final long fromNumber, final long toNumber)
         {
             listener.onMissed(revision);
+        }
+
+        @Override
+        public void onOtherHistory(final long topic, final Position position)
+        {
+            listener.onOtherHistory(watched, position);
         }
     }
 }

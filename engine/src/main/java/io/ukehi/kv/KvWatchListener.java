@@ -1,6 +1,12 @@
 package io.ukehi.kv;
 
-/** Receives the changes of watched keys, in order and each once: see {@link KvClient#watch}. */
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
+
+/**
+ * Receives the changes of watched keys, in order and each once: see {@link KvClient#watch}. If a method throws, the
+ * client's call throws the same at its end, and the change counts as received.
+ */
 public interface KvWatchListener
 {
     /** A key has a new value. Its version is the revision of the change. */
@@ -19,5 +25,17 @@ public interface KvWatchListener
     {
         throw new KvException(KvStatus.NOT_FOUND, "the cluster no longer has all changes after revision " + revision +
             ": read the present state, and watch from there");
+    }
+
+    /**
+     * The position is not in the cluster's history: the cluster was restored from a backup, or is another one.
+     * This is the last call, and the watch is closed. Read the present state, and watch from there.
+     * Throws an {@link OtherHistoryException} if not overridden.
+     *
+     * @param key that was watched, or the prefix.
+     */
+    default void onOtherHistory(final byte[] key, final Position position)
+    {
+        throw new OtherHistoryException(position);
     }
 }

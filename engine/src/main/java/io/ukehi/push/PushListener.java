@@ -32,4 +32,14 @@ public interface PushListener
     {
         throw new MessagesMissedException(fromNumber, toNumber);
     }
+
+    /**
+     * The position is not in the cluster's history: the cluster was restored from a backup, or is another one.
+     * This is the last call, and the subscription is closed. Discard what you have received, and subscribe anew.
+     * Throws an {@link OtherHistoryException} if not overridden.
+     */
+    default void onOtherHistory(final long topic, final Position position)
+    {
+        throw new OtherHistoryException(position);
+    }
 }

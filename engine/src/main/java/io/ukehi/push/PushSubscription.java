@@ -9,6 +9,15 @@ public interface PushSubscription extends AutoCloseable
      */
     long nextNumber();
 
+    /**
+     * From where on a later subscription to the topic continues. In a listener it is behind the present message. Unlike
+     * {@link #nextNumber()} it names its history.
+     */
+    default Position position()
+    {
+        return new Position(0, 0, nextNumber());
+    }
+
     /** Why no messages can come now, for people; null if they can. The client goes on trying. */
     String problem();
 

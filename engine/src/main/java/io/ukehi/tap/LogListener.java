@@ -1,5 +1,7 @@
 package io.ukehi.tap;
 
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.SnapshotLoader;
 import org.agrona.DirectBuffer;
@@ -34,5 +36,16 @@ public interface LogListener
     default SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
     {
         return null;
+    }
+
+    /**
+     * The position is not in the cluster's history: the cluster was restored from a backup, or is another one.
+     * Discard what you have received. When this returns, the subscriber begins with index 1 of the new history, which
+     * leads to {@link #onSnapshot} after a restore. If this throws, the position stays, and the call comes again.
+     * Throws an {@link OtherHistoryException} if not overridden.
+     */
+    default void onOtherHistory(final Position position)
+    {
+        throw new OtherHistoryException(position);
     }
 }

@@ -21,7 +21,6 @@ import io.ukehi.internal.client.MemberConnection;
 import io.ukehi.internal.client.RequestEncoder;
 import io.ukehi.internal.client.ResponseAdapter;
 import io.ukehi.internal.client.ResponseHandler;
-import io.ukehi.internal.client.StreamReceiver;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
@@ -35,7 +34,7 @@ import org.agrona.concurrent.NanoClock;
  * next one has its turn. In the first round it passes over the leader and members that replay their log, because the
  * others have time. Owned by the thread that uses the subscriber; times in nanoseconds.
  */
-final class MemberLink implements ResponseHandler, StreamReceiver.Requests, AutoCloseable
+final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseable
 {
     /** Factor for the interval in which a member is asked, and for the time after which it counts as silent. */
     private static final int PATIENCE = 5;
@@ -46,24 +45,10 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
     /** First version of the messages that has subscriptions. */
     private static final int SUBSCRIBE_SINCE = 3;
 
-    /** Receives what the member sends. */
-    interface Owner
-    {
-        /** A member is connected. */
-        void onConnected(long nowNs);
-
-        void onStreamData(
-            long subscriptionId, long sentBefore, long position, int remaining, StreamCode code, DirectBuffer buffer,
-            int offset, int length, long nowNs);
-
-        /** The connection has ended. */
-        void onDisconnected();
-    }
-
     private final NanoClock clock;
     private final RequestEncoder encoder;
     private final ClientTransport transport;
-    private final Owner owner;
+    private final LogReceiver owner;
     private final long connectNs;
     private final String[] answers;
     private int member;
@@ -76,10 +61,11 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
     private long leaderlessNs;
     /** Members tried since data was received. */
     private int triedCount;
-    private long identity;
+    /** Members left since one has named the subscriber's history. */
+    private int strangerCount;
     private boolean isClosed;
 
-    MemberLink(final ClientContext ctx, final Owner owner)
+    MemberLink(final ClientContext ctx, final LogReceiver owner)
     {
         this.owner = owner;
         clock = ctx.nanoClock();
@@ -113,7 +99,8 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
     }
 
     /** Whether each other member has had its turn twice since data was received, or refused for good reasons. */
-    boolean isLastToTry()
+    @Override
+    public boolean isLastToTry()
     {
         return triedCount >= 2 * (transport.memberCount() - 1);
     }
@@ -124,8 +111,8 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         return isConnected ? transport.member(member).memberId() : -1;
     }
 
-    /** Data was received: the next search begins from scratch. */
-    void onProgress()
+    @Override
+    public void onProgress()
     {
         triedCount = 0;
     }
@@ -194,8 +181,8 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
             to.offer(encoder.buffer(), 0, encoder.connect(1, transport.responseStreamId(), channel, 0)) > 0;
     }
 
-    /** Turns to the next member. */
-    void leave(final String reason, final long nowNs)
+    @Override
+    public void leave(final String reason, final long nowNs)
     {
         answers[member] = reason;
         if (isAsked)
@@ -204,6 +191,7 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         }
         member = (member + 1) % transport.memberCount();
         triedCount++;
+        strangerCount++;
         disconnect(nowNs);
     }
 
@@ -239,24 +227,29 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         {
             return;
         }
+        strangerCount = isOfHistory(reply.identity()) ? 0 : strangerCount;
         final String refusal = refusalOf(reply);
         if (null != refusal)
         {
             leave(refusal, nowNs);
             return;
         }
-        identity = 0 == identity ? reply.identity() : identity;
         answers[member] = "connected";
         isConnected = true;
         image = aeronSessionId;
         onLeader(reply.leaderId(), nowNs);
-        owner.onConnected(nowNs);
+        owner.onConnected(this, reply.identity());
     }
 
     private void onLeader(final int leaderId, final long nowNs)
     {
         isLeaderKnown = leaderId > 0;
         leaderlessNs = nowNs;
+    }
+
+    private boolean isOfHistory(final long identity)
+    {
+        return 0 == owner.history() || identity == owner.history();
     }
 
     /** Why a member is passed over; null if it is not. */
@@ -266,9 +259,11 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         {
             return "runs a version without subscriptions";
         }
-        if (0 != identity && 0 != reply.identity() && identity != reply.identity())
+        // One member may have strayed. The history is another one only if no member has the subscriber's any more.
+        if (!isOfHistory(reply.identity()) &&
+            (0 == reply.identity() || reply.leaderId() <= 0 || strangerCount < 2 * (transport.memberCount() - 1)))
         {
-            return "belongs to another cluster";
+            return 0 == reply.identity() ? "belongs to no cluster yet" : "belongs to another cluster";
         }
         final boolean isFirstRound = triedCount < transport.memberCount() - 1;
         final short code = reply.codeRaw();
@@ -294,7 +289,7 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         if (isConnected && aeronSessionId == image)
         {
             final StreamCode code = data.codeRaw() <= StreamCode.UNKNOWN.value() ? data.code() : StreamCode.UNSUPPORTED;
-            owner.onStreamData(
+            owner.receiverOf(data.subscriptionId()).onStreamData(
                 data.subscriptionId(), data.sentBefore(), data.position(), data.remaining(), code, buffer, offset,
                 length, clock.nanoTime());
         }
@@ -347,6 +342,14 @@ final class MemberLink implements ResponseHandler, StreamReceiver.Requests, Auto
         if (isConnected && aeronSessionId == image)
         {
             onLeader(redirect.leaderId(), clock.nanoTime());
+            if (isOfHistory(redirect.identity()))
+            {
+                owner.onConnected(this, redirect.identity());
+            }
+            else
+            {
+                leave("belongs to another cluster", clock.nanoTime());
+            }
         }
     }
 

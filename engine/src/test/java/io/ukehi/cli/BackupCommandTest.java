@@ -10,18 +10,24 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.FreePorts;
 import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvCommand;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.tap.LogListener;
+import io.ukehi.tap.LogSubscriber;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +43,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ukehi backup} and {@code ukehi restore} with running members. */
 @Tag("cluster")
@@ -324,5 +330,55 @@ class BackupCommandTest
         node.submit(new UnsafeBuffer(new byte[8]), 0, 8).get();
         assertRefused("copy its data directory", "backup", root.resolve("backup").toString(), "-e", endpoint(0, 1),
             "--token", TOKEN);
+    }
+
+    @Test
+    void shouldTellReadersThatTheirPositionsAreFromAnotherHistory() throws Exception
+    {
+        launchAll(members(0), root.resolve("old"));
+        assertEquals(0, run("put", "key", "value", "-e", endpoints(0), "--timeout", "30"), () -> printed);
+        final String file = root.resolve("backup").toString();
+        assertEquals(0, run("backup", file, "-e", endpoints(0), "--token", TOKEN), () -> printed);
+        assertEquals(0, run("tail", "--from", "1", "--count", "1", "--positions", "-e", endpoints(0)), () -> printed);
+        final String position = printed.split("\t")[0];
+        final List<String> heard = new ArrayList<>();
+        final LogListener model = new LogListener()
+        {
+            @Override
+            public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int at, final int length)
+            {
+                heard.add(new String(KvCommand.read(buffer, at, length).key(), UTF_8));
+            }
+
+            @Override
+            public void onOtherHistory(final Position stored)
+            {
+                heard.add("other history");
+            }
+
+            @Override
+            public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
+            {
+                return (buffer, offset, length) -> {};
+            }
+        };
+        try (LogSubscriber live = LogSubscriber.from(
+            new ClientContext().embeddedDriver(true).endpoints(endpoints(0)), 1))
+        {
+            await(() -> live.poll(model) >= 0 && !heard.isEmpty());
+            CloseHelper.closeAll(nodes);
+            assertEquals(0, run("restore", file, "--members", members(0), "--directory", root + "/new"), () -> printed);
+            launchAll(members(0), root.resolve("new"));
+            assertEquals(0, run("put", "later", "value", "-e", endpoints(0), "--timeout", "30"), () -> printed);
+            await(() -> live.poll(model) >= 0 && heard.contains("later"));
+            assertEquals(List.of("key", "other history", "later"), heard);
+        }
+        for (final String from : List.of(position, "1000"))
+        {
+            assertNotEquals(0, run("tail", "--from", from, "-e", endpoints(0), "--timeout", "30"));
+            assertTrue(printed.contains("is not in this cluster's history"), printed);
+            assertNotEquals(0, run("watch", "key", "--from", from, "-e", endpoints(0), "--timeout", "30"));
+            assertTrue(printed.contains("is not in this cluster's history"), printed);
+        }
     }
 }

@@ -24,8 +24,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
@@ -169,6 +169,10 @@ class StoreCommandsTest
         assertEquals(0, run("watch", arguments), complaint());
         assertEquals("put\twatched-1\ta\\tb delete\twatched-1",
             printed().strip().replaceAll("(?m)^[0-9]+\t", "").replace('\n', ' '));
+        assertEquals(0, run("watch", "--positions", "--from", Long.toString(from), "--count", "1", "watched-1"));
+        final String position = printed().split("\t")[0];
+        assertEquals(0, run("watch", "--positions", "--from", position, "--count=1", "--output=json", "watched-1"));
+        assertTrue(printed().matches("\\{\"position\":\"[0-9a-f:]+\",\"revision.*\"delete\".*\n"), printed());
         assertEquals(0, run("watch", "--output", "json", "--from", Long.toString(from), "--count", "1", "other"));
         assertTrue(printed().matches(
             "\\{\"revision\":[0-9]+,\"operation\":\"put\",\"key\":\"other\",\"value\":\"c\"}\n"), printed());

@@ -1,23 +1,24 @@
 package io.ukehi.example;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.kv.KvCommand;
-import io.ukehi.statemachine.CommandHeader;
-import io.ukehi.tap.LogListener;
-import io.ukehi.tap.LogSubscriber;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvEntry;
+import io.ukehi.kv.KvWatch;
+import io.ukehi.kv.KvWatchListener;
+import io.ukehi.push.Position;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 
 /** The prices in the key-value store as a table of a database, which can be searched by price. */
-public class PriceTable implements LogListener
+public class PriceTable implements KvWatchListener
 {
     private final Connection connection;
+    private boolean isCopyDue;
     private volatile boolean isStopped;
 
     public PriceTable(final Connection connection) throws SQLException
@@ -27,8 +28,7 @@ public class PriceTable implements LogListener
         try (Statement statement = connection.createStatement())
         {
             statement.execute("CREATE TABLE IF NOT EXISTS price (item VARCHAR PRIMARY KEY, cents BIGINT NOT NULL)");
-            statement.execute("CREATE TABLE IF NOT EXISTS progress (next_index BIGINT NOT NULL)");
-            statement.execute("INSERT INTO progress SELECT 1 WHERE NOT EXISTS (SELECT * FROM progress)");
+            statement.execute("CREATE TABLE IF NOT EXISTS progress (id INT PRIMARY KEY, stored VARCHAR NOT NULL)");
         }
         connection.commit();
     }
@@ -36,15 +36,31 @@ public class PriceTable implements LogListener
     /** Follows the cluster until it is stopped. After any exception, begin again with a new connection. */
     public void follow(final ClientContext context) throws SQLException
     {
-        try (LogSubscriber subscriber = LogSubscriber.from(context, nextIndex()))
+        try (UkehiClient client = UkehiClient.connect(context))
         {
+            final KvClient store = new KvClient(client);
             while (!isStopped)
             {
-                subscriber.poll(this, TimeUnit.SECONDS.toNanos(1));
-                // One transaction has the changes and how far they go, so no command is lost or counted twice.
-                update("UPDATE progress SET next_index = ?", subscriber.nextIndex());
-                connection.commit();
+                Position stored = storedPosition();
+                try (KvWatch watch = store.watchPrefix("", null == stored || isCopyDue ? copy(store) : stored, this))
+                {
+                    while (!isStopped && !isCopyDue)
+                    {
+                        if (!watch.position().equals(stored))
+                        {
+                            // One transaction has the changes and how far they go, so none is lost or comes twice.
+                            stored = watch.position();
+                            update("MERGE INTO progress KEY (id) VALUES (1, ?)", stored.toString());
+                            connection.commit();
+                        }
+                        client.idleStrategy().idle(client.poll(null));
+                    }
+                }
             }
+        }
+        finally
+        {
+            connection.rollback();
         }
     }
 
@@ -54,41 +70,62 @@ public class PriceTable implements LogListener
         isStopped = true;
     }
 
-    private long nextIndex() throws SQLException
+    private Position storedPosition() throws SQLException
     {
         try (Statement statement = connection.createStatement();
-            ResultSet progress = statement.executeQuery("SELECT next_index FROM progress"))
+            ResultSet progress = statement.executeQuery("SELECT stored FROM progress"))
         {
-            progress.next();
-            return progress.getLong(1);
+            return progress.next() ? Position.parse(progress.getString(1)) : null;
+        }
+    }
+
+    /** Copies the present state. Returns a position from before, so that what changes meanwhile follows. */
+    private Position copy(final KvClient store)
+    {
+        final KvWatch before = store.watchPrefix("", 0, this);
+        before.close();
+        update("DELETE FROM price");
+        store.scan("", Integer.MAX_VALUE).forEach(this::onPut);
+        isCopyDue = false;
+        return before.position();
+    }
+
+    @Override
+    public void onPut(final KvEntry entry)
+    {
+        if (entry.valueText().matches("[0-9]{1,18}"))
+        {
+            update("MERGE INTO price KEY (item) VALUES (?, ?)",
+                new String(entry.key(), StandardCharsets.UTF_8), Long.parseLong(entry.valueText()));
+        }
+        else
+        {
+            // A lock or a text is no price.
+            onDelete(entry.key(), entry.version());
         }
     }
 
     @Override
-    public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    public void onDelete(final byte[] key, final long revision)
     {
-        final KvCommand command = KvCommand.read(buffer, offset, length);
-        final String item = new String(command.key(), StandardCharsets.UTF_8);
-        try
-        {
-            switch (command.operation())
-            {
-                case "put" -> update("MERGE INTO price KEY (item) VALUES (?, ?)", item,
-                    Long.parseLong(new String(command.value(), StandardCharsets.UTF_8)));
-                case "delete" -> update("DELETE FROM price WHERE item = ?", item);
-                default ->
-                {
-                    // This application writes prices in no other way.
-                }
-            }
-        }
-        catch (final SQLException ex)
-        {
-            throw new IllegalStateException("the command at index " + header.index() + " is not stored", ex);
-        }
+        update("DELETE FROM price WHERE item = ?", new String(key, StandardCharsets.UTF_8));
     }
 
-    private void update(final String sql, final Object... values) throws SQLException
+    /** This program was away for too long. */
+    @Override
+    public void onMissed(final long revision)
+    {
+        isCopyDue = true;
+    }
+
+    /** The cluster was restored from a backup. */
+    @Override
+    public void onOtherHistory(final byte[] prefix, final Position position)
+    {
+        isCopyDue = true;
+    }
+
+    private void update(final String sql, final Object... values)
     {
         try (PreparedStatement statement = connection.prepareStatement(sql))
         {
@@ -97,6 +134,10 @@ public class PriceTable implements LogListener
                 statement.setObject(i + 1, values[i]);
             }
             statement.executeUpdate();
+        }
+        catch (final SQLException ex)
+        {
+            throw new IllegalStateException("the database refuses: " + sql, ex);
         }
     }
 }

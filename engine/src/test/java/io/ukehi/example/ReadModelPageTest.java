@@ -1,6 +1,6 @@
 package io.ukehi.example;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
@@ -8,6 +8,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
@@ -22,6 +23,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The read model of the manual: a table in a real database, which follows a cluster and is interrupted anywhere. */
 @Timeout(60)
@@ -80,12 +83,14 @@ class ReadModelPageTest
         }
     }
 
-    @Test
-    void shouldFollowThePricesThoughItIsStartedAgain() throws Exception
+    /** The second run finds the table and the position of another cluster, as after a restore. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldFollowThePricesThoughItIsStartedAgain(final int seed) throws Exception
     {
         final int[] ports = FreePorts.draw(2);
         final Map<String, Long> prices = new TreeMap<>();
-        final Random random = new Random(2);
+        final Random random = new Random(seed);
         try (UkehiNode node = UkehiNode.launch(new NodeContext()
                 .memberId(1)
                 .members("1=localhost:" + ports[0] + ":" + ports[1])
@@ -103,6 +108,9 @@ class ReadModelPageTest
         try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
         {
             final KvClient store = new KvClient(client);
+            store.putUnlessLock("older".getBytes(UTF_8), "1".getBytes(UTF_8));
+            store.put("text", "no price");
+            prices.put("older", 1L);
             for (int life = 0; life < 3; life++)
             {
                 final Connection connection = DriverManager.getConnection(DATABASE);
@@ -111,7 +119,7 @@ class ReadModelPageTest
                 follower.start();
                 for (int i = 0; i < 100; i++)
                 {
-                    final String item = "item-" + random.nextInt(ITEMS);
+                    final String item = endpoint + "/" + random.nextInt(ITEMS);
                     if (0 == random.nextInt(4))
                     {
                         store.delete(item);
@@ -120,11 +128,12 @@ class ReadModelPageTest
                     else
                     {
                         final long cents = random.nextInt(10_000);
-                        store.put(item, Long.toString(cents));
+                        store.commit(new KvTransaction().put(item, Long.toString(cents)).put("offer", "5", 1_000));
+                        store.cas(item, "another", "0");
                         prices.put(item, cents);
                     }
                 }
-                if (2 == life)
+                if (1 != life)
                 {
                     TestCluster.await(() -> isEqual(prices));
                 }
@@ -132,7 +141,6 @@ class ReadModelPageTest
                 follower.join();
                 connection.close();
             }
-            assertEquals(prices, table());
         }
     }
 }

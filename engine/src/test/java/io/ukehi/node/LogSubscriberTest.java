@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +54,7 @@ class LogSubscriberTest
             if (header.index() == poison)
             {
                 poison = -1;
-                throw new IllegalStateException("poison");
+                LangUtil.rethrowUnchecked(new Throwable("poison"));
             }
             assertTrue(header.clusterTimeNs() > 0 && header.term() > 0 && 0 != header.fencingToken());
             indexes.add(header.index());
@@ -202,8 +203,7 @@ class LogSubscriberTest
             model.poison = indexes.get(30);
             try (LogSubscriber subscriber = LogSubscriber.from(context(cluster, 1), 1))
             {
-                final Exception thrown = assertThrows(
-                    IllegalStateException.class, () -> awaitLast(subscriber, indexes.getLast()));
+                final Throwable thrown = assertThrows(Throwable.class, () -> awaitLast(subscriber, indexes.getLast()));
                 assertEquals("poison", thrown.getMessage());
                 assertEquals(indexes.get(30), subscriber.nextIndex());
                 awaitLast(subscriber, indexes.getLast());

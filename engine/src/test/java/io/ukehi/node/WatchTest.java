@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
@@ -10,6 +11,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatch;
 import io.ukehi.kv.KvWatchListener;
+import io.ukehi.push.OtherHistoryException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -136,6 +138,19 @@ class WatchTest
                 assertEquals("missed", changes.heard.getFirst());
                 assertTrue(changes.heard.size() > 2 && changes.heard.size() < 20, changes.heard::toString);
             }
+        }
+    }
+
+    @Test
+    void shouldServeTheNextCallWhenAListenerHasThrownDuringOne() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1).start();
+            UkehiClient client = UkehiClient.connect(client(cluster)))
+        {
+            final KvClient store = new KvClient(client);
+            store.watch("a", Long.MAX_VALUE, new Changes());
+            assertThrows(OtherHistoryException.class, () -> TestCluster.await(() -> store.put("b", "1") < 0));
+            assertEquals("1", store.get("b"));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.PushRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.function.Consumer;
@@ -20,13 +21,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class PushReceiver implements PushSubscription, StreamReceiver.Handler
 {
     /** The messages to a session. */
-    public static final int SESSION = 1;
+    static final int SESSION = 1;
 
     /** The messages of a topic. */
-    public static final int TOPIC = 2;
+    static final int TOPIC = 2;
 
-    /** Those from an index of the log on. The leader tells their first number, and the kind becomes {@link #TOPIC}. */
-    public static final int TOPIC_SINCE = 3;
+    /** Asks for the number of a topic's first message from an index of the log on. */
+    private static final int TOPIC_SINCE = 3;
+
+    /** The messages of a topic, and records with the number 0 that say up to which index all have come. */
+    private static final int TOPIC_WITH_PROGRESS = 4;
 
     private static final int WINDOW_LENGTH = 256 * 1024;
     private static final int HEAD_LENGTH = 16;
@@ -34,14 +38,19 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private static final int PATIENCE = 4;
 
     private final PushListener listener;
-    private final Consumer<RuntimeException> failures;
+    private final Consumer<Throwable> failures;
     private final StreamReceiver receiver;
     private final UnsafeBuffer source;
     private final StreamReceiver.Requests link;
     private final boolean isOfSession;
     private final long intervalNs;
     private final PushRecordDecoder record = new PushRecordDecoder();
+    /** The parts of {@link #position()}. The index stays 0 in a subscription that began with a plain number. */
+    private long history;
+    private long nextIndex;
     private long next;
+    /** Whether the leader runs a version without records of progress. */
+    private boolean isProgressRefused;
     /** The index from which on messages are wanted, while their first number is not known; then 0. */
     private long sinceIndex;
     private boolean isAnyMissing;
@@ -55,7 +64,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
 
     /**
      * @param ordinal  of the subscription at this client; no two have the same.
-     * @param from     number of the first message, 0 for the next one that is sent; or an index of the log.
+     * @param from     the first message; without index and number, the next one that is sent.
      * @param filter   bytes that a message must have at an offset; empty for all messages.
      * @param link     to the present leader.
      * @param failures receives what the listener throws.
@@ -64,24 +73,25 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         final int ordinal,
         final int kind,
         final long id,
-        final long from,
+        final Position from,
         final int filterOffset,
         final byte[] filter,
         final StreamReceiver.Requests link,
         final long intervalNs,
         final PushListener listener,
-        final Consumer<RuntimeException> failures)
+        final Consumer<Throwable> failures)
     {
         this.listener = listener;
         this.failures = failures;
         this.link = link;
         this.intervalNs = intervalNs;
         isOfSession = SESSION == kind;
-        next = TOPIC_SINCE == kind ? 0 : from;
-        sinceIndex = TOPIC_SINCE == kind ? from : 0;
+        history = from.history();
+        nextIndex = from.index();
+        next = from.number();
+        sinceIndex = 0 == next ? nextIndex : 0;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
         source = new UnsafeBuffer(new byte[HEAD_LENGTH + filter.length]);
-        source.putInt(0, kind, LITTLE_ENDIAN);
         source.putInt(Integer.BYTES, filterOffset, LITTLE_ENDIAN);
         source.putLong(2 * Integer.BYTES, id, LITTLE_ENDIAN);
         source.putBytes(HEAD_LENGTH, filter);
@@ -91,6 +101,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     {
         nowNs = now;
         subscribedNs = now;
+        final int ofTopic = 0 == nextIndex || isProgressRefused ? TOPIC : TOPIC_WITH_PROGRESS;
+        source.putInt(0, isOfSession ? SESSION : 0 == sinceIndex ? ofTopic : TOPIC_SINCE, LITTLE_ENDIAN);
         receiver.subscribe(link, 0 == sinceIndex ? next : sinceIndex, source, now);
     }
 
@@ -99,8 +111,9 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
      *
      * @param newConnects  how often the client has found a leader; 0 while it looks for one.
      * @param newSessionId of the client; 0 while it has none.
+     * @param identity     of the leader's cluster; 0 if it has none.
      */
-    int doWork(final long newConnects, final long newSessionId, final long now)
+    int doWork(final long newConnects, final long newSessionId, final long identity, final long now)
     {
         nowNs = now;
         if (isOfSession && newSessionId != sessionId)
@@ -110,22 +123,28 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             source.putLong(2 * Integer.BYTES, sessionId, LITTLE_ENDIAN);
             next = 1;
             connects = 0;
-            receiver.forget();
+            receiver.end();
         }
-        if (0 == newConnects || isOfSession && 0 == sessionId)
+        if (0 == newConnects || (isOfSession ? 0 == sessionId : 0 == identity && 0 != history))
         {
+            // The receiver keeps the subscription, so that it can end it if the same member leads again.
             connects = 0;
-            receiver.forget();
             return 0;
         }
+        if (!isOfSession && 0 != history && identity != history)
+        {
+            tellOtherHistory();
+            return 1;
+        }
+        history = identity;
         if (newConnects != connects || !receiver.isOpen() && now - subscribedNs >= intervalNs)
         {
             // Another leader; or the present one has refused, and may have room now.
             connects = newConnects;
+            isProgressRefused = false;
             subscribe(now);
             return 1;
         }
-        next = 0 == sinceIndex ? receiver.position() : 0;
         return receiver.doWork(now);
     }
 
@@ -135,12 +154,16 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         nowNs = now;
         receiver.onStreamData(data.subscriptionId(), data.sentBefore(), data.position(), data.remaining(),
             data.code(), buffer, offset, length, now);
+        if (receiver.isOpen() && 0 == sinceIndex)
+        {
+            next = receiver.position();
+        }
+        refusal = receiver.isAnswered() ? null : refusal;
     }
 
     @Override
     public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
     {
-        refusal = null;
         final int end = offset + length;
         int at = offset;
         while (!isClosed && end - at >= PushRecordDecoder.BLOCK_LENGTH)
@@ -152,13 +175,26 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             {
                 return;
             }
-            if (record.number() >= next)
+            at = messageOffset + BitUtil.align(messageLength, Long.BYTES);
+            if (0 == record.number())
             {
+                passTo(record.index());
+            }
+            else if (record.number() >= next)
+            {
+                // Only the record behind a message shows that its entry has sent no more.
+                final boolean isLastOfEntry = end - at >= PushRecordDecoder.BLOCK_LENGTH &&
+                    buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
+                passTo(isLastOfEntry ? record.index() + 1 : record.index());
                 next = record.number() + 1;
                 deliver(buffer, messageOffset, messageLength);
             }
-            at = messageOffset + BitUtil.align(messageLength, Long.BYTES);
         }
+    }
+
+    private void passTo(final long index)
+    {
+        nextIndex = 0 == nextIndex ? 0 : Math.max(nextIndex, index);
     }
 
     private void deliver(final DirectBuffer buffer, final int offset, final int length)
@@ -167,7 +203,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         {
             listener.onMessage(record.number(), record.index(), buffer, offset, length);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             failures.accept(ex);
         }
@@ -176,6 +212,17 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     @Override
     public void onEnd(final StreamCode code, final long position)
     {
+        if (StreamCode.POSITION_GONE == code && position < receiver.position())
+        {
+            tellOtherHistory();
+            return;
+        }
+        if (StreamCode.UNSUPPORTED == code && TOPIC_WITH_PROGRESS == source.getInt(0, LITTLE_ENDIAN))
+        {
+            isProgressRefused = true;
+            subscribe(nowNs);
+            return;
+        }
         if (0 != sinceIndex && (StreamCode.ENDED == code || StreamCode.POSITION_GONE == code))
         {
             onFound(StreamCode.ENDED == code, position);
@@ -205,7 +252,6 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         }
         sinceIndex = 0;
         next = position;
-        source.putInt(0, TOPIC, LITTLE_ENDIAN);
         subscribe(nowNs);
         if (isAnyMissing)
         {
@@ -219,10 +265,29 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         {
             listener.onMissed(from, to);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             failures.accept(ex);
         }
+    }
+
+    private void tellOtherHistory()
+    {
+        close();
+        try
+        {
+            listener.onOtherHistory(source.getLong(2 * Integer.BYTES, LITTLE_ENDIAN), position());
+        }
+        catch (final Throwable ex)
+        {
+            failures.accept(ex);
+        }
+    }
+
+    @Override
+    public Position position()
+    {
+        return new Position(history, nextIndex, next);
     }
 
     @Override

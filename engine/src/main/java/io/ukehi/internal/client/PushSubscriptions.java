@@ -1,6 +1,7 @@
 package io.ukehi.internal.client;
 
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.ArrayList;
@@ -15,9 +16,10 @@ public final class PushSubscriptions
     private final ArrayList<PushReceiver> receivers = new ArrayList<>();
     private final StreamReceiver.Requests link;
     private final long intervalNs;
-    private final Consumer<RuntimeException> failures;
+    private final Consumer<Throwable> failures;
     private PushReceiver ofSession;
     private int lastOrdinal;
+    private long identity;
 
     /**
      * @param link       to the present leader; false while there is none.
@@ -25,7 +27,7 @@ public final class PushSubscriptions
      * @param failures   receives what listeners throw.
      */
     public PushSubscriptions(
-        final StreamReceiver.Requests link, final long intervalNs, final Consumer<RuntimeException> failures)
+        final StreamReceiver.Requests link, final long intervalNs, final Consumer<Throwable> failures)
     {
         this.link = link;
         this.intervalNs = Math.max(MIN_INTERVAL_NS, intervalNs);
@@ -39,11 +41,11 @@ public final class PushSubscriptions
         {
             ofSession.close();
         }
-        ofSession = add(PushReceiver.SESSION, 0, 1, 0, new byte[0], listener);
+        ofSession = add(PushReceiver.SESSION, 0, new Position(0, 0, 1), 0, new byte[0], listener);
         return ofSession;
     }
 
-    /** Receives the messages of a topic; see {@link PushReceiver}. */
+    /** Receives the messages of a topic from a plain index of the log on, or from a plain number. */
     public PushSubscription toTopic(
         final boolean isSince,
         final long topic,
@@ -52,14 +54,29 @@ public final class PushSubscriptions
         final byte[] filter,
         final PushListener listener)
     {
-        return add(
-            isSince ? PushReceiver.TOPIC_SINCE : PushReceiver.TOPIC, topic, from, filterOffset, filter, listener);
+        return toTopic(
+            topic, isSince ? Position.ofIndex(from) : new Position(0, 0, from), filterOffset, filter, listener);
+    }
+
+    /** Receives the messages of a topic; see {@link PushReceiver}. */
+    public PushSubscription toTopic(
+        final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
+    {
+        // A program may store the position before it polls.
+        final Position named = 0 == from.history() ? new Position(identity, from.index(), from.number()) : from;
+        return add(PushReceiver.TOPIC, topic, named, filterOffset, filter, listener);
+    }
+
+    /** Sets the identity of the leader's cluster; 0 if it has none, or there is no leader. */
+    public void identity(final long ofCluster)
+    {
+        identity = ofCluster;
     }
 
     private PushReceiver add(
         final int kind,
         final long id,
-        final long from,
+        final Position from,
         final int filterOffset,
         final byte[] filter,
         final PushListener listener)
@@ -93,7 +110,7 @@ public final class PushSubscriptions
             }
             else
             {
-                workCount += receiver.doWork(connects, sessionId, nowNs);
+                workCount += receiver.doWork(connects, sessionId, identity, nowNs);
             }
         }
         return workCount;

@@ -143,6 +143,12 @@ public final class StreamReceiver
         return null != member;
     }
 
+    /** Whether there is a subscription, and the member has accepted it. */
+    boolean isAnswered()
+    {
+        return isOpen() && isAnswered;
+    }
+
     /** From where on a new subscription continues after all data that was handled. */
     public long position()
     {

@@ -45,6 +45,7 @@ public final class PushReader
     private int filterOffset;
     private long markedNumber;
     private long markedFrom;
+    private int markedVersion;
     private boolean isMarkedSearching;
 
     private PushReader(final Pushes pushes, final int kind, final long id, final long number)
@@ -192,6 +193,7 @@ public final class PushReader
     {
         markedNumber = number;
         markedFrom = from;
+        markedVersion = version;
         isMarkedSearching = isSearching;
     }
 
@@ -200,6 +202,7 @@ public final class PushReader
     {
         number = markedNumber;
         from = markedFrom;
+        version = markedVersion;
         isSearching = isMarkedSearching;
     }
 

@@ -2,6 +2,7 @@ package io.ukehi.internal.store;
 
 import io.ukehi.kv.KvCommand;
 import io.ukehi.kv.KvEntry;
+import io.ukehi.push.Position;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -81,6 +82,13 @@ enum ScanFormat
     static byte[] commandText(final long index, final Instant time, final KvCommand command)
     {
         return utf8(index + "\t" + time + '\t' + text(command) + '\n');
+    }
+
+    /** A line of text or with an object, with a position as its first field. */
+    static byte[] positioned(final Position position, final boolean isJson, final byte[] line)
+    {
+        final String text = new String(line, StandardCharsets.UTF_8);
+        return utf8(isJson ? "{\"position\":\"" + position + "\"," + text.substring(1) : position + "\t" + text);
     }
 
     private static String json(final KvCommand command)

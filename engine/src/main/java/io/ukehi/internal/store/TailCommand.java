@@ -3,6 +3,8 @@ package io.ukehi.internal.store;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.kv.KvCommand;
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogListener;
@@ -29,26 +31,32 @@ public final class TailCommand extends ClusterCommand implements LogListener
     @Option(
         names = "--from",
         paramLabel = "INDEX",
-        description = "Begins with the command at this index of the log. Default: the next one.")
-    private long from = LogSubscriber.NEXT;
+        converter = PositionConverter.class,
+        description = "Begins with the command at this index of the log, or at a position. Default: the next one.")
+    private Position from = Position.ofIndex(LogSubscriber.NEXT);
+
+    @Option(names = "--positions", description = "Begins each line with the position behind it, for --from.")
+    private boolean isPositioned;
 
     @Option(names = "--count", paramLabel = "N", description = "Ends after so many commands.")
     private long count = Long.MAX_VALUE;
 
     @Spec
     private CommandSpec spec;
+    private LogSubscriber reader;
     private long printed;
 
     @Override
     public Integer call()
     {
-        if (from < 0 || count < 1)
+        if (count < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--from must be 0 or more, and --count 1 or more");
+            throw new ParameterException(spec.commandLine(), "--count must be 1 or more");
         }
         final ClientContext context = cluster.context();
         try (LogSubscriber subscriber = LogSubscriber.from(context, from))
         {
+            reader = subscriber;
             long silentNs = 0;
             while (printed < count && !System.out.checkError())
             {
@@ -60,6 +68,10 @@ public final class TailCommand extends ClusterCommand implements LogListener
                 }
             }
             return 0;
+        }
+        catch (final OtherHistoryException ex)
+        {
+            throw new IllegalStateException(ex.getMessage());
         }
         catch (final LogGoneException ex)
         {
@@ -80,7 +92,7 @@ public final class TailCommand extends ClusterCommand implements LogListener
         final Instant time = Instant.ofEpochSecond(0, header.clusterTimeNs());
         final byte[] line = output.isJson() ?
             ScanFormat.command(header.index(), time, command) : ScanFormat.commandText(header.index(), time, command);
-        System.out.write(line, 0, line.length);
+        System.out.writeBytes(isPositioned ? ScanFormat.positioned(reader.position(), output.isJson(), line) : line);
         System.out.flush();
     }
 }

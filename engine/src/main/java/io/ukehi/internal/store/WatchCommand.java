@@ -8,6 +8,8 @@ import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvException;
 import io.ukehi.kv.KvWatch;
 import io.ukehi.kv.KvWatchListener;
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -30,8 +32,12 @@ public final class WatchCommand extends ClusterCommand implements KvWatchListene
     @Option(
         names = "--from",
         paramLabel = "REVISION",
-        description = "Begins with the changes of this revision. Default: the next change.")
-    private long from;
+        converter = PositionConverter.class,
+        description = "Begins with the changes of this revision, or at a position. Default: the next change.")
+    private Position from = Position.ofIndex(0);
+
+    @Option(names = "--positions", description = "Begins each line with the position behind it, for --from.")
+    private boolean isPositioned;
 
     @Option(names = "--count", paramLabel = "N", description = "Ends after so many changes.")
     private long count = Long.MAX_VALUE;
@@ -39,20 +45,22 @@ public final class WatchCommand extends ClusterCommand implements KvWatchListene
     @Parameters(index = "0", paramLabel = "KEY")
     private String key;
 
+    private KvWatch reader;
     private long printed;
 
     @Override
     public Integer call()
     {
-        if (from < 0 || count < 1)
+        if (count < 1)
         {
-            throw new IllegalStateException("--from is 0 or more, and --count 1 or more");
+            throw new IllegalStateException("--count must be 1 or more");
         }
         final byte[] keyBytes = isPrefix ? Arguments.bytes(key) : StoreInput.key(key);
         try (UkehiClient client = UkehiClient.connect(
             isPrefix ? cluster.context() : cluster.contextOf(List.of(keyBytes)));
             KvWatch watch = new KvClient(client).watch(keyBytes, isPrefix, from, this))
         {
+            reader = watch;
             long silentSinceNs = System.nanoTime();
             while (printed < count && !System.out.checkError())
             {
@@ -73,7 +81,7 @@ public final class WatchCommand extends ClusterCommand implements KvWatchListene
             }
             return 0;
         }
-        catch (final KvException ex)
+        catch (final KvException | OtherHistoryException ex)
         {
             throw new IllegalStateException(ex.getMessage());
         }
@@ -99,7 +107,8 @@ public final class WatchCommand extends ClusterCommand implements KvWatchListene
             final byte[] line = output.isJson() ?
                 ScanFormat.change(revision, operation, changed, value) :
                 ScanFormat.changeText(revision, operation, changed, value);
-            System.out.write(line, 0, line.length);
+            System.out.writeBytes(
+                isPositioned ? ScanFormat.positioned(reader.position(), output.isJson(), line) : line);
             System.out.flush();
         }
     }

@@ -47,6 +47,7 @@ public final class LogSource implements StreamSource
     private static final class Reader
     {
         final EntryCursor cursor;
+        final EndCheck end = new EndCheck();
         /** Whether it had all when it was polled last. */
         boolean isLive;
         /** Entries that the subscriber may read even if the rate is used up. */
@@ -98,6 +99,10 @@ public final class LogSource implements StreamSource
             subscription.position(applied + 1);
         }
         final long from = subscription.position();
+        if (from - 1 > applied)
+        {
+            reader.end.refuseIfCurrent(replica, subscription, Math.min(log.firstIndex(), applied + 1));
+        }
         if (from > applied || 0 == from)
         {
             reader.isLive = true;
@@ -165,6 +170,11 @@ public final class LogSource implements StreamSource
         if (length > 0)
         {
             return subscription.send(after, records, 0, length);
+        }
+        if (subscription.isHalfSent())
+        {
+            // The run has ended before the unfinished command, at a damaged entry.
+            return false;
         }
         subscription.position(after);
         return true;

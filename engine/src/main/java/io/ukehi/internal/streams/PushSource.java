@@ -29,6 +29,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *        3  none: the position is an index of the log. The node ends the subscription with the number of the first
  *           message of the topic that this entry or a later one has caused; or, as a position that is gone, with the
  *           index from which on it has all messages
+ *        4  as 2, and each piece ends with a record of progress: it has the number 0, and all wanted messages from
+ *           before its index are sent. So the client knows where an entry's messages end, and how far a quiet filter is
  * </pre>
  * Only messages that have the filter's bytes at its offset are sent. Duty-cycle thread; allocates when a client
  * subscribes, and for a message that is longer than all before.
@@ -38,6 +40,7 @@ public final class PushSource implements StreamSource
     private static final int SESSION = 1;
     private static final int TOPIC = 2;
     private static final int TOPIC_AT_INDEX = 3;
+    private static final int TOPIC_WITH_PROGRESS = 4;
     private static final int FILTER_OFFSET = 16;
     /** Longest filter in bytes. */
     private static final int MAX_FILTER_LENGTH = 8192;
@@ -60,6 +63,11 @@ public final class PushSource implements StreamSource
         final long id;
         final int filterOffset;
         final DirectBuffer filter;
+        final EndCheck end = new EndCheck();
+        /** Index for the record of progress. */
+        long progress;
+        /** The last one that was sent. */
+        long sentProgress;
         /** Null before the first message is looked for. */
         PushReader reader;
         PushSearch search;
@@ -83,7 +91,7 @@ public final class PushSource implements StreamSource
         }
         final int kind = buffer.getInt(offset, LITTLE_ENDIAN);
         final int filterOffset = buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
-        if (kind < SESSION || kind > TOPIC_AT_INDEX || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
+        if (kind < SESSION || kind > TOPIC_WITH_PROGRESS || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
         {
             return StreamCode.UNSUPPORTED;
         }
@@ -98,7 +106,7 @@ public final class PushSource implements StreamSource
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
         final Wanted wanted = (Wanted)subscription.state();
-        if (replica.isRecovering() || !subscription.hasCredit())
+        if (!EndCheck.hasState(replica) || !subscription.hasCredit())
         {
             return false;
         }
@@ -116,6 +124,15 @@ public final class PushSource implements StreamSource
                 return false;
             }
         }
+        else
+        {
+            final long last = TOPIC_AT_INDEX == wanted.kind ? replica.appliedIndex() : pushes.lastOfTopic(wanted.id);
+            if (subscription.position() - 1 > last)
+            {
+                wanted.end.refuseIfCurrent(replica, subscription, last + 1);
+                return false;
+            }
+        }
         if (TOPIC_AT_INDEX == wanted.kind)
         {
             search(subscription, wanted);
@@ -125,7 +142,7 @@ public final class PushSource implements StreamSource
         {
             wanted.reader = newReader(subscription, wanted);
         }
-        return send(subscription, wanted.reader);
+        return send(subscription, wanted);
     }
 
     private void search(final StreamSubscription subscription, final Wanted wanted)
@@ -159,15 +176,17 @@ public final class PushSource implements StreamSource
     }
 
     /** Sends as many messages as fit into one of the network. */
-    private boolean send(final StreamSubscription subscription, final PushReader reader)
+    private boolean send(final StreamSubscription subscription, final Wanted wanted)
     {
+        final PushReader reader = wanted.reader;
+        final int progressLength = TOPIC_WITH_PROGRESS == wanted.kind ? PushRecordEncoder.BLOCK_LENGTH : 0;
         reader.mark();
         int length = 0;
         int found = reader.poll();
         while (PushReader.MESSAGE == found)
         {
             final int recordLength = BitUtil.align(PushRecordEncoder.BLOCK_LENGTH + reader.length(), Long.BYTES);
-            if (length > 0 && length + recordLength > subscription.room())
+            if (length > 0 && length + recordLength + progressLength > subscription.room())
             {
                 break;
             }
@@ -176,26 +195,47 @@ public final class PushSource implements StreamSource
             reader.next();
             found = reader.poll();
         }
+        if (progressLength > 0 && (length > 0 || PushReader.NONE == found && isProgressDue(subscription, wanted)))
+        {
+            if (!subscription.isHalfSent())
+            {
+                wanted.progress = PushReader.NONE == found ? replica.appliedIndex() + 1 : reader.index();
+            }
+            record.wrap(records, length).number(0).index(wanted.progress).length(0).reserved(0);
+            length += progressLength;
+        }
         if (length > 0)
         {
-            final boolean isSent = subscription.send(reader.number(), records, 0, length);
-            if (!isSent)
+            if (subscription.send(reader.number(), records, 0, length))
             {
-                reader.reset();
+                wanted.sentProgress = wanted.progress;
+                return true;
             }
-            return isSent;
+            reader.reset();
+            return false;
         }
         if (PushReader.MISSED == found)
         {
             subscription.end(StreamCode.POSITION_GONE, reader.missedTo() + 1);
             return false;
         }
-        subscription.position(reader.number());
+        // After a snapshot was loaded, the reader has to find an unfinished message again.
+        if (!subscription.isHalfSent())
+        {
+            subscription.position(reader.number());
+        }
         if (PushReader.LATER == found)
         {
             subscription.holdUp();
         }
         return false;
+    }
+
+    /** Without messages, progress goes only with the answer to a request. */
+    private boolean isProgressDue(final StreamSubscription subscription, final Wanted wanted)
+    {
+        return subscription.isJustAsked() && replica.appliedIndex() >= wanted.sentProgress &&
+            subscription.room() >= PushRecordEncoder.BLOCK_LENGTH;
     }
 
     private void put(final PushReader reader, final int at, final int recordLength)

@@ -30,6 +30,8 @@ public final class StreamSubscription
     private int lengthOfPiece;
     private StreamCode end;
     private boolean isAnswerDue = true;
+    private boolean isJustAsked;
+    private long askedNs;
     private boolean isHeldUp;
     private boolean isGone;
     private Object state;
@@ -91,6 +93,25 @@ public final class StreamSubscription
     {
         credit = Math.max(credit, bytes);
         isAnswerDue = true;
+        isJustAsked = true;
+    }
+
+    /** Whether the client has sent a request since the last cycle. */
+    boolean isJustAsked()
+    {
+        return isJustAsked;
+    }
+
+    /** How long the client has sent no request. */
+    long silenceNs(final long nowNs)
+    {
+        return isJustAsked ? 0 : nowNs - askedNs;
+    }
+
+    /** Whether a piece is unfinished. Then the position stays until it is sent, or the subscription ends. */
+    boolean isHalfSent()
+    {
+        return sentOfPiece > 0;
     }
 
     /** Whether anything can be sent. */
@@ -175,9 +196,11 @@ public final class StreamSubscription
         isHeldUp = false;
     }
 
-    /** Tells the client the end, or the position if it waits for an answer. Returns work done. */
-    int answer()
+    /** Ends a cycle: tells the client the end, or the position if it waits for an answer. Returns work done. */
+    int answer(final long nowNs)
     {
+        askedNs = isJustAsked ? nowNs : askedNs;
+        isJustAsked = false;
         if (null == end && !isAnswerDue)
         {
             return 0;

@@ -31,11 +31,15 @@ public final class Streams
     private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
     private static final int CYCLE_LENGTH = 4 * StreamSubscription.MAX_LENGTH;
 
+    /** A client asks once a second. After so long a silence its subscription may have to make room for a new one. */
+    private static final long ABANDONED_NS = 5_000_000_000L;
+
     private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final StreamSink sink;
     private final Map<SourceKind, StreamSource> sources = new EnumMap<>(SourceKind.class);
     private final ArrayList<StreamSubscription> subscriptions = new ArrayList<>();
+    private long cycleNs;
     private int turn;
     private boolean isHeldUp;
 
@@ -122,7 +126,7 @@ public final class Streams
             refuse(clientId, id, StreamCode.UNSUPPORTED);
             return;
         }
-        if (!hasRoomFor(clientId))
+        if (!hasRoomFor(clientId) && !makeRoomFor(clientId))
         {
             refuse(clientId, id, StreamCode.TOO_MANY);
             return;
@@ -154,6 +158,23 @@ public final class Streams
         return count < CLIENT_LIMIT && subscriptions.size() < LIMIT;
     }
 
+    /** A client cannot end a subscription while it is cut off, or has turned to another leader. */
+    private boolean makeRoomFor(final long clientId)
+    {
+        final boolean isFull = subscriptions.size() >= LIMIT;
+        for (int i = subscriptions.size() - 1; i >= 0; i--)
+        {
+            final StreamSubscription old = subscriptions.get(i);
+            if ((isFull || old.clientId() == clientId) && old.silenceNs(cycleNs) > ABANDONED_NS)
+            {
+                // A client that still wants it subscribes anew.
+                refuse(old.clientId(), old.id(), StreamCode.UNKNOWN);
+                remove(i);
+            }
+        }
+        return hasRoomFor(clientId);
+    }
+
     /** A client that misses this message asks again. */
     private void refuse(final long clientId, final long id, final StreamCode code)
     {
@@ -170,6 +191,7 @@ public final class Streams
     public int doWork(final long nowNs)
     {
         isHeldUp = false;
+        cycleNs = nowNs;
         final int count = subscriptions.size();
         if (0 == count)
         {
@@ -192,8 +214,13 @@ public final class Streams
             {
                 subscription.holdUp();
             }
-            workCount += subscription.answer();
+            workCount += subscription.answer(nowNs);
             isHeldUp |= subscription.isHeldUp();
+        }
+        // A subscription without credit sends nothing, so it would keep its snapshot after its client has gone.
+        if (!sink.isConnected(subscriptions.get(turn).clientId()))
+        {
+            remove(turn);
         }
         removeIf(StreamSubscription::isGone);
         return workCount;

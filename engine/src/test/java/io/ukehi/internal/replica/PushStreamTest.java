@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,15 +14,20 @@ import io.ukehi.internal.streams.PushSource;
 import io.ukehi.internal.streams.StreamSink;
 import io.ukehi.internal.streams.Streams;
 import io.ukehi.push.MessagesMissedException;
+import io.ukehi.push.OtherHistoryException;
+import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that receives what a replica's state machine sends, over a link that a test may spoil. */
 class PushStreamTest extends PushHarness implements StreamSink
@@ -29,13 +35,14 @@ class PushStreamTest extends PushHarness implements StreamSink
     private static final long SECOND = 1_000_000_000L;
 
     private final List<String> heard = new ArrayList<>();
-    private final List<RuntimeException> failures = new ArrayList<>();
+    private final List<Throwable> failures = new ArrayList<>();
     private final List<Runnable> messages = new ArrayList<>();
     private final PushSubscriptions client = new PushSubscriptions(this::subscribe, 0, failures::add);
     private Streams streams;
     private long clientId = ALICE;
     private long connects = 1;
     private long clientNowNs;
+    private boolean isOlderMember;
 
     private final PushListener listener = new PushListener()
     {
@@ -57,7 +64,9 @@ class PushStreamTest extends PushHarness implements StreamSink
         final long subscriptionId, final SourceKind source, final long position, final long credit,
         final DirectBuffer bytes)
     {
-        streams.onSubscribe(clientId, subscriptionId, source, position, credit, bytes, 0, bytes.capacity());
+        final boolean isUnknown = isOlderMember && bytes.capacity() > 0 && bytes.getInt(0) > 3;
+        streams.onSubscribe(
+            clientId, subscriptionId, isUnknown ? null : source, position, credit, bytes, 0, bytes.capacity());
         return true;
     }
 
@@ -286,5 +295,126 @@ class PushStreamTest extends PushHarness implements StreamSink
         bytes.putInt(4, -1);
         refusing.onSubscribe(1, 3, SourceKind.PUSH, 0, 100, bytes, 0, 20);
         assertEquals("UNSUPPORTED UNSUPPORTED UNSUPPORTED ", codes.toString());
+    }
+
+    /** Publishes messages as if the last entry had sent them. */
+    private void publish(final String... texts)
+    {
+        for (final String text : texts)
+        {
+            replica.pushes().publish(
+                TOPIC, replica.appliedIndex(), new UnsafeBuffer(text.getBytes()), 0, text.length());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGoOnAfterManyInterruptions(final boolean hasOtherLed)
+    {
+        client.toTopic(false, TOPIC, 1, 0, new byte[0], listener);
+        final Streams first = streams;
+        for (int i = 0; i < 2 * Streams.CLIENT_LIMIT; i++)
+        {
+            client.doWork(0, session, clientNowNs);
+            if (hasOtherLed)
+            {
+                reconnect();
+                exchange();
+                streams = first;
+                nowNs += SECOND;
+            }
+            connects++;
+            exchange();
+        }
+        send("a");
+        exchangeAll();
+        assertEquals(List.of("1a"), heard);
+    }
+
+    @Test
+    void shouldBearASnapshotWhileAMessageIsHalfSent()
+    {
+        final UnsafeBuffer wanted = new UnsafeBuffer(new byte[16]);
+        wanted.putInt(0, 2);
+        wanted.putLong(8, TOPIC);
+        send("x".repeat(900));
+        subscribe(1, SourceKind.PUSH, 1, 500, wanted);
+        streams.doWork(nowNs);
+        replica.pushes().load();
+        subscribe(1, SourceKind.PUSH, 1, 5000, wanted);
+        assertDoesNotThrow(() -> streams.doWork(nowNs));
+    }
+
+    @Test
+    void shouldSendNothingOlderWhenTheMemberHasNotYetAppliedTheWantedIndex()
+    {
+        client.toTopic(true, TOPIC, replica.appliedIndex() + 3, 0, new byte[0], listener);
+        exchangeAll();
+        List.of("a", "b", "c").forEach(this::send);
+        exchangeAll();
+        assertEquals(List.of("3c"), heard);
+    }
+
+    @Test
+    void shouldDeliverTheOtherMessagesWhateverAListenerThrows()
+    {
+        publish("a", "b", "c");
+        client.toTopic(false, TOPIC, 1, 0, new byte[0],
+            (number, index, buffer, offset, length) -> LangUtil.rethrowUnchecked(new Throwable("at " + number)));
+        exchangeAll();
+        assertEquals(List.of("at 1", "at 2", "at 3"), failures.stream().map(Throwable::getMessage).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldContinueInTheMiddleOfAnEntry(final boolean isOlder)
+    {
+        isOlderMember = isOlder;
+        publish("a", "b", "c");
+        final long entry = replica.appliedIndex();
+        final List<Position> positions = new ArrayList<>();
+        final PushSubscription[] first = new PushSubscription[1];
+        first[0] = client.toTopic(true, TOPIC, entry, 0, new byte[0],
+            (number, index, buffer, offset, length) -> positions.add(first[0].position()));
+        exchangeAll();
+        assertEquals(
+            List.of(entry, entry, isOlder ? entry : entry + 1), positions.stream().map(Position::index).toList());
+        client.toTopic(TOPIC, positions.getFirst(), 0, new byte[0], listener);
+        exchangeAll();
+        assertEquals(List.of("2b", "3c"), heard);
+    }
+
+    @Test
+    void shouldPassTheMessagesThatTheFilterLeavesOut()
+    {
+        send("quiet");
+        final PushSubscription quiet = client.toTopic(true, TOPIC, replica.appliedIndex(), 0, "q".getBytes(), listener);
+        for (int i = 0; i < 20; i++)
+        {
+            send("m".repeat(200));
+            exchangeAll();
+        }
+        client.toTopic(true, TOPIC, quiet.position().index(), 0, "q".getBytes(), listener);
+        client.toTopic(TOPIC, quiet.position(), 0, "q".getBytes(), listener);
+        exchangeAll();
+        assertEquals(List.of("1quiet"), heard);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fffffffffffffff8:0:1", "0:0:3", "7:0:3", "1000"})
+    void shouldTellOnceThatAPositionIsNotInThisHistory(final String position)
+    {
+        send("a");
+        client.identity(7);
+        client.toTopic(TOPIC, Position.parse(position), 0, new byte[0], listener);
+        for (int i = 0; i < 3; i++)
+        {
+            exchangeAll();
+            settle();
+        }
+        List.of("b", "c").forEach(this::send);
+        exchangeAll();
+        assertEquals(List.of(), heard);
+        assertEquals(List.of(OtherHistoryException.class), failures.stream().map(Object::getClass).toList());
     }
 }

@@ -1,0 +1,13 @@
+package io.ukehi.push;
+
+/** A reader's {@link Position} names another history than the cluster has, or is beyond the end of it. */
+public final class OtherHistoryException extends RuntimeException
+{
+    private static final long serialVersionUID = 1L;
+
+    public OtherHistoryException(final Position position)
+    {
+        super("position " + position + " is not in this cluster's history: the cluster was restored from a backup, " +
+            "or is another one. Discard what was read before, and begin with the present state");
+    }
+}
