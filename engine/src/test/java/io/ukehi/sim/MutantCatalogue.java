@@ -246,7 +246,7 @@ final class MutantCatalogue
     private static void doubt()
     {
         add(48, "a node in doubt votes", "internal/consensus/Election",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastIndex);",
+            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);",
             "isUpToDate(request);");
         add(48, "a node in doubt stands", "internal/consensus/Election",
             "            if (!doubt.mayStand())\n", "            if (false)\n");
@@ -301,7 +301,7 @@ final class MutantCatalogue
         add(27, "a lease outlives what voters promise", "internal/consensus/RaftConfig",
             "return electionTimeoutMinNs - readLeaseMarginNs();", "return 2 * electionTimeoutMaxNs;");
         add(27, "a leader that hears a majority has a lease", "internal/consensus/ReadRounds",
-            "state.nowNs() - sentNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs()",
+            "state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
             "!leadership.hasQuorumWithin(state.config.electionTimeoutMaxNs)");
         add(28, "a read does not wait until what it has to see is applied", "internal/replica/PendingReads",
             "if (!isLost && verdictIndexes[slot] > applier.appliedIndex())", "if (false)");
@@ -314,7 +314,7 @@ final class MutantCatalogue
     private static void leases()
     {
         add(27, "a lease is counted from answers, not from when was asked", "internal/consensus/ReadRounds",
-            "state.nowNs() - sentNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs()",
+            "state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
             "!leadership.hasQuorumWithin(state.config.readLeaseNs())");
         MUTANTS.add(new Mutant("a lease goes on while its leader stands still", 27,
             "internal/consensus/ReadRounds", List.of(
@@ -323,7 +323,7 @@ final class MutantCatalogue
             new Mutant.Edit("        sentNs[(int)round & REMEMBERED - 1] = state.nowNs();\n",
                 "        sentNs[(int)round & REMEMBERED - 1] = state.nowNs();\n" +
                 "        listenedNs[(int)round & REMEMBERED - 1] = state.listening.timeNs();\n"),
-            new Mutant.Edit("state.nowNs() - sentNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs()",
+            new Mutant.Edit("state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
                 "state.listening.timeNs() - listenedNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs()"))));
         add(27, "a lease is kept though another was asked to stand", "internal/consensus/Handover",
             "        leadership.reads.barLease();\n", "");
@@ -430,8 +430,8 @@ final class MutantCatalogue
         add(23, "nothing is known of a member who was one before in this term", "internal/consensus/Leadership",
             "after[i] = ofThisTerm.get(id);", "after[i] = null;");
         add(9, "a voter knows nobody but its own members", "internal/consensus/Election",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastIndex);",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastIndex) &&\n" +
+            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);",
+            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex) &&\n" +
             "            state.membership.current().isVoter(fromId);");
         add(11, "members change while leadership is handed over", "internal/consensus/ConfigurationChange",
             "        if (leadership.isHoldingBack())\n", "        if (false)\n");
