@@ -8,7 +8,7 @@
   has its own checksums.
 
   Version 1 is that of commit 6b53c6c. Version 2, that of df1db305, appends the identity of the sender's cluster and the
-  sender's life to every block. Version 3 appends the sender's term, log and disk to Introduction.
+  sender's life to every block. Version 3 appends the sender's term, log, disk and monotonic time to Introduction.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.peer" id="1" version="3" semanticVersion="1.2"
@@ -283,6 +283,8 @@
         <field name="term" id="26" type="Term" sinceVersion="3" description="The sender's term"/>
         <field name="lastLogIndex" id="27" type="Index" sinceVersion="3" description="Last entry in the sender's log"/>
         <field name="lastLogTerm" id="28" type="Term" sinceVersion="3" description="Term of that entry"/>
+        <field name="sentNs" id="32" type="int64" sinceVersion="3" description="The sender's monotonic clock"/>
+        <field name="echoNs" id="33" type="int64" sinceVersion="3" description="The receiver's last sentNs, plus the time since the sender got it; 0 for none"/>
         <field name="isDoubtful" id="31" type="Flag" sinceVersion="3" description="YES: the sender may have lost entries"/>
         <field name="isLogShort" id="29" type="Flag" sinceVersion="3" description="YES: knownLife began without committed entries that the life before had acknowledged"/>
         <field name="isDiskSlow" id="30" type="Flag" sinceVersion="3" description="YES: the sender's disk is slow, so it should not lead"/>

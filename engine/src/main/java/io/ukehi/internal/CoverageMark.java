@@ -51,8 +51,6 @@ public enum CoverageMark
     REMOVED_LEADER_STEPS_DOWN,
     /** A leader is asked for a read before an entry of its term is committed. */
     READ_WAITS_FOR_FIRST_COMMIT,
-    /** The answers to a round of reads come so late that the leader starts another round. */
-    READ_ROUND_TOO_OLD,
     /** A leader's lease is over, or has not begun, when a read needs it. */
     READ_LEASE_OVER,
     /** A follower asks its leader for a read index again. */

@@ -85,9 +85,9 @@ final class MutantCatalogue
             "            (request.lastTerm == state.log.lastTerm() && request.lastIndex >= state.log.lastIndex());",
             "return request.lastIndex >= state.log.lastIndex();");
         add(5, "every election timeout is the same", "internal/consensus/Election",
-            "minNs + random.nextLong(state.config.electionTimeoutMaxNs - minNs)", "minNs");
+            "minNs + random.nextLong(state.longestTimeoutNs() - minNs)", "state.config.electionTimeoutMinNs");
         add(10, "a leader that hears no majority goes on", "internal/consensus/Leadership",
-            "if (!hasQuorumWithin(state.config.electionTimeoutMaxNs))", "if (false)");
+            "if (!hasQuorumWithin(state.longestTimeoutNs()))", "if (false)");
     }
 
     private static void replication()
@@ -287,12 +287,8 @@ final class MutantCatalogue
     {
         add(25, "a new leader reads before its own entry is committed", "internal/consensus/ReadRounds",
             "isReady = state.log.termAt(state.commitIndex()) == state.term();", "isReady = true;");
-        // Without the second edit a majority's loyalty is next to a lease, and hides the first.
-        MUTANTS.add(new Mutant("a read is confirmed by an earlier round", 26, "internal/consensus/ReadRounds", List.of(
-            new Mutant.Edit(
-                "rounds[slot] = leadership.sendHeartbeats();", "rounds[slot] = leadership.answeredRound();"),
-            new Mutant.Edit(
-                "!isRemembered || state.nowNs() - sinceNs > state.config.electionTimeoutMinNs", "!isRemembered"))));
+        add(26, "a read is confirmed by an earlier round", "internal/consensus/ReadRounds",
+            "rounds[slot] = leadership.sendHeartbeats();", "rounds[slot] = leadership.answeredRound();");
         add(26, "a follower takes the answer to an earlier question", "internal/consensus/ReadIndex",
             "if (NONE == requestId || reply.requestId != requestId || reply.incarnation != state.config.incarnation)",
             "if (NONE == requestId)");

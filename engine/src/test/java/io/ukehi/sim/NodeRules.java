@@ -15,6 +15,7 @@ final class NodeRules
     private long heardTerm;
     private Configuration heardOf;
     /** Since when, on its own clock, the node hands over the leadership of a term. */
+    private long longestTimeoutNs;
     private long transferTerm;
     private long transferSinceNs;
     private long appliedIndex;
@@ -81,8 +82,16 @@ final class NodeRules
             transferSinceNs = nowNs;
         }
         // Another one may have begun in the cycle in which the first was given up.
-        Violation.check(0 == transferTerm || nowNs - transferSinceNs <= 2 * settings.electionMaxNs,
+        Violation.check(0 == transferTerm || nowNs - transferSinceNs <= 2 * timeoutNs(),
             "a transfer of leadership ends or is given up", node.id(), transferTerm);
+    }
+
+    /** The longest election timeout that the node has had. It follows the round trips, up to a limit. */
+    private long timeoutNs()
+    {
+        longestTimeoutNs = Math.clamp(
+            node.raft().longestTimeoutNs(), longestTimeoutNs, settings.electionMaxNs + 8 * settings.electionMinNs);
+        return longestTimeoutNs;
     }
 
     private boolean hearsMajorityOf(final int[] voters, final long listenedNs)
@@ -90,7 +99,7 @@ final class NodeRules
         int count = 0;
         for (final int voter : voters)
         {
-            count += voter == node.id() || listenedNs - heardNs[voter - 1] <= settings.electionMaxNs ? 1 : 0;
+            count += voter == node.id() || listenedNs - heardNs[voter - 1] <= timeoutNs() ? 1 : 0;
         }
         return count > voters.length / 2;
     }

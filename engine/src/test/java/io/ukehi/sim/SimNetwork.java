@@ -122,7 +122,7 @@ final class SimNetwork
                 delayNs *= random.between(2, 40);
             }
         }
-        long dueNs = world.timeNs() + delayNs;
+        long dueNs = world.timeNs() + delayNs + settings.distanceNs(from, to);
         if (clogEndNs[from][to] > dueNs)
         {
             dueNs = clogEndNs[from][to];

@@ -110,6 +110,8 @@ final class SimSettings
     final boolean isOnRequest;
     final int snapshotRetention;
     final long snapshotBytesPerSecond;
+    /** Longest constant delay between two nodes, one way; 0 if all are at one site. */
+    final long farNs;
 
     SimSettings(final SimRandom random)
     {
@@ -179,6 +181,13 @@ final class SimSettings
         pendingLimit = isMuch ? MUCH_COUNT : random.between(1, 64);
         pendingLength = isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000));
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
+        farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
+    }
+
+    /** The constant delay between two nodes, which differs from pair to pair. */
+    long distanceNs(final int one, final int other)
+    {
+        return 0 == farNs ? 0 : Math.floorMod(SimRandom.mix(farNs + (1L << one | 1L << other)), farNs);
     }
 
     private static SessionLimits sessionLimits(final SimRandom random, final int clients)

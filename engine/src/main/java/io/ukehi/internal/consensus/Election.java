@@ -376,7 +376,8 @@ final class Election
 
     private void resetTimer()
     {
-        final long minNs = state.config.electionTimeoutMinNs;
-        deadlineNs = state.listening.timeNs() + minNs + random.nextLong(state.config.electionTimeoutMaxNs - minNs);
+        // An election takes two round trips, so far candidates need more time, and timeouts that lie further apart.
+        final long minNs = state.config.electionTimeoutMinNs + 2 * state.roundTrips.ofVotersNs();
+        deadlineNs = state.listening.timeNs() + minNs + random.nextLong(state.longestTimeoutNs() - minNs);
     }
 }

@@ -79,7 +79,7 @@ final class Handover
             return false;
         }
         target = targetId;
-        deadlineNs = state.nowNs() + state.config.electionTimeoutMaxNs;
+        deadlineNs = state.nowNs() + state.longestTimeoutNs();
         askDueNs = state.nowNs();
         return true;
     }

@@ -224,7 +224,7 @@ final class Leadership
     /** Sends heartbeats and hands over leadership where that is due. Returns false if the leader must step down. */
     boolean doTimers()
     {
-        if (!hasQuorumWithin(state.config.electionTimeoutMaxNs))
+        if (!hasQuorumWithin(state.longestTimeoutNs()))
         {
             CoverageMark.QUORUM_LOST.hit();
             return false;

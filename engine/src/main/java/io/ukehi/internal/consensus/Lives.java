@@ -225,9 +225,6 @@ final class Lives
         // A member of an older version tells neither its term nor its log.
         peer.isLogShort = introduction.term > 0 && introduction.lastIndex < peer.acknowledgedIndex;
         peer.acknowledgedIndex = 0;
-        // The peer accepts no message before it knows this node's life, and it waits for this answer before it votes.
-        peer.isTold = false;
-        introduceSoon(peer);
     }
 
     /**
@@ -244,7 +241,8 @@ final class Lives
             return null;
         }
         hearOfSelf(peer, introduction);
-        if (0 != introduction.life && introduction.life != peer.life)
+        final boolean isNextLife = 0 != introduction.life && introduction.life != peer.life;
+        if (isNextLife)
         {
             hearOfOther(peer, introduction);
             if (!mayFollow(peer))
@@ -274,18 +272,24 @@ final class Lives
         {
             peer.address = introduction.addressText();
         }
-        compareClocks(peer, introduction);
+        final boolean knowsThisLife = 0 == introduction.life || introduction.knownLife == state.config.incarnation;
+        if (state.roundTrips.onIntroduction(fromId, introduction, knowsThisLife, state.nowNs()))
+        {
+            compareClocks(peer, introduction);
+        }
         compareLengths(peer, introduction.maxCommandLength);
         if (Role.LEADER != state.role())
         {
             state.clusterClock.onTold(
                 introduction.clusterTimeTerm, introduction.clusterTimeNs, fromId == state.leaderId());
         }
-        if (0 != introduction.life && introduction.knownLife != state.config.incarnation)
+        if (isNextLife || !knowsThisLife)
         {
+            // A new life accepts no message before it knows this node's, and it waits for this answer before it votes.
+            peer.isTold &= !isNextLife;
             introduceSoon(peer);
         }
-        else
+        if (knowsThisLife)
         {
             witnesses.onAnswer(fromId, introduction, peer.hasKeptRunning);
         }
@@ -477,6 +481,7 @@ final class Lives
         own.heardCount = peer.heardCount;
         own.logId = state.config.logId;
         own.epochNs = state.epochNs();
+        state.roundTrips.stamp(toId, own, state.nowNs());
         own.clusterTimeNs = state.clusterClock.timeNs();
         own.clusterTimeTerm = state.clusterClock.term();
         own.membersDigest = 0 == state.membership.index() ? state.membership.digest() : 0;

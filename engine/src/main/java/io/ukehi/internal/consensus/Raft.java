@@ -159,6 +159,12 @@ public final class Raft implements PeerHandler
         return state.ageNs(sinceNs);
     }
 
+    /** The longest election timeout, which allows for the distance to the other voters. */
+    public long longestTimeoutNs()
+    {
+        return state.longestTimeoutNs();
+    }
+
     /** The clock that elections go by. It has to know why a cycle began late. */
     public ListeningClock listening()
     {
@@ -458,7 +464,7 @@ public final class Raft implements PeerHandler
     public boolean isHeard(final int peerId)
     {
         final Replicator replicator = Role.LEADER == state.role() ? leadership.replicator(peerId) : null;
-        return null != replicator && replicator.silentNs() <= state.config.electionTimeoutMaxNs;
+        return null != replicator && replicator.silentNs() <= state.longestTimeoutNs();
     }
 
     /** The newest configuration in the log, committed or not. */

@@ -39,6 +39,7 @@ final class RaftState
     private final Message message = new Message();
     final ClusterClock clusterClock = new ClusterClock();
     final ListeningClock listening;
+    final RoundTrips roundTrips;
     /** Correction of this node's wall clock, towards the median of all members. */
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
@@ -83,6 +84,7 @@ final class RaftState
         this.listening = new ListeningClock(config.heartbeatIntervalNs, config.electionTimeoutMinNs);
         this.membership = new Membership(
             config.nodeId(), config.logId, config.configuration, config.configurationIndex);
+        this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
         this.log = log;
         this.hardState = hardState;
         this.sender = sender;
@@ -210,6 +212,21 @@ final class RaftState
     long nowNs()
     {
         return nowNs;
+    }
+
+    /** As {@link Raft#longestTimeoutNs}. */
+    long longestTimeoutNs()
+    {
+        return config.electionTimeoutMaxNs + 4 * roundTrips.ofVotersNs();
+    }
+
+    /**
+     * Time after which a message to a peer counts as lost. A long one needs several of the transport's windows, and
+     * each takes a round trip.
+     */
+    long patienceNs(final int peerId)
+    {
+        return 2 * config.heartbeatIntervalNs + 4 * roundTrips.ofNs(peerId);
     }
 
     /** As {@link Raft#ageNs}. */

@@ -17,7 +17,6 @@ import io.ukehi.raft.Role;
 final class ReadIndex implements ReadRounds.Listener
 {
     private static final long NONE = 0;
-    private static final int PATIENCE_HEARTBEATS = 2;
 
     private final RaftState state;
     private final RaftListener listener;
@@ -69,7 +68,8 @@ final class ReadIndex implements ReadRounds.Listener
         }
         if (NONE != requestId)
         {
-            if (state.nowNs() - requestNs < PATIENCE_HEARTBEATS * state.config.heartbeatIntervalNs)
+            // The leader asks the other voters before it answers, and may have to wait for an earlier round.
+            if (state.nowNs() - requestNs < state.patienceNs(state.leaderId()) + 2 * state.roundTrips.ofVotersNs())
             {
                 return 0;
             }

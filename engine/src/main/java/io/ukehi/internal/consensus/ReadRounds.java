@@ -12,9 +12,8 @@ import java.util.Arrays;
  * anything before the requests, and the reads may be answered from a state that contains the index.
  * <p>
  * Nothing is sent before an entry of the leader's own term is committed (section 8), since until then its commit index
- * may be behind what earlier leaders have committed. A round never answers later requests. If its answers took longer
- * than the shortest election timeout, it proves nothing, because the process may have been paused. A later round then
- * serves its requests.
+ * may be behind what earlier leaders have committed. A round never answers later requests. Its age does not matter:
+ * a read may take effect at any time after its request.
  * <p>
  * <b>Lease</b> (thesis 6.4.1), where configured: for the shortest election timeout less a margin for clocks that run
  * differently, counted from when an answered round was sent, no voter of a majority elects another leader, and the
@@ -49,6 +48,7 @@ final class ReadRounds
     // In flight, by number: heartbeat round, commit index and time when it was sent, own questions it answers.
     private final long[] rounds = new long[MAX_IN_FLIGHT];
     private final long[] indexes = new long[MAX_IN_FLIGHT];
+    private final long[] askedNs = new long[MAX_IN_FLIGHT];
     private final long[] tickets = new long[MAX_IN_FLIGHT];
     private long head;
     private long tail;
@@ -141,6 +141,7 @@ final class ReadRounds
         final int slot = (int)tail++ & MAX_IN_FLIGHT - 1;
         rounds[slot] = leadership.sendHeartbeats();
         indexes[slot] = state.commitIndex();
+        askedNs[slot] = state.nowNs();
         tickets[slot] = lastTicket;
         return 1;
     }
@@ -183,16 +184,8 @@ final class ReadRounds
 
     private void settle(final int slot)
     {
-        final long sinceNs = sentNs[(int)rounds[slot] & REMEMBERED - 1];
-        final boolean isRemembered = rounds[slot] > leadership.heartbeatRound - REMEMBERED;
-        if (!isRemembered || state.nowNs() - sinceNs > state.config.electionTimeoutMinNs)
-        {
-            CoverageMark.READ_ROUND_TOO_OLD.hit();
-            isAsked = true;
-            return;
-        }
         Invariant.check(indexes[slot] <= state.commitIndex(), "the commit index never falls", indexes[slot]);
-        listener.onConfirmed(tickets[slot], indexes[slot], sinceNs);
+        listener.onConfirmed(tickets[slot], indexes[slot], askedNs[slot]);
         for (int i = 0; i < MAX_ASKERS; i++)
         {
             if (NONE != askerRequestId[i] && askerNumber[i] <= head)

@@ -179,7 +179,8 @@ final class Reconfiguration
         }
         if (match >= roundEnd[i])
         {
-            if (state.nowNs() - roundBeganNs[i] <= state.config.electionTimeoutMinNs)
+            final long roundTripNs = state.roundTrips.ofNs(replicator.peerId);
+            if (state.nowNs() - roundBeganNs[i] <= state.config.electionTimeoutMinNs + 2 * roundTripNs)
             {
                 roundEnd[i] = 0;
                 return true;

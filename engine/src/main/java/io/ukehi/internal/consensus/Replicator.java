@@ -182,13 +182,13 @@ final class Replicator
     }
 
     /**
-     * Assumes that messages are lost if they are not accepted within a time that allows two heartbeats and their
-     * answers. Each repetition doubles the time, because repeated messages only delay slow answers further.
+     * Assumes that messages are lost if they are not accepted in time. Each repetition doubles the time, because
+     * repeated messages only delay slow answers further.
      */
     private void checkLost()
     {
         final boolean isWaiting = inflightHead < inflightTail;
-        if (isWaiting && state.nowNs() - progressNs > 2 * state.config.heartbeatIntervalNs << lossesInRow)
+        if (isWaiting && state.nowNs() - progressNs > state.patienceNs(peerId) << lossesInRow)
         {
             CoverageMark.LOST_SENT_AGAIN.hit();
             lossesInRow = Math.min(lossesInRow + 1, MAX_LOSSES_IN_ROW);

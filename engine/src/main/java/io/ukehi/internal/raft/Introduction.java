@@ -34,6 +34,10 @@ public final class Introduction
     public long logId;
     /** The sender's wall clock, nanoseconds since the epoch. */
     public long epochNs;
+    /** The sender's monotonic clock. */
+    public long sentNs;
+    /** The last {@link #sentNs} of the receiver, plus the time since the sender got it; 0 if there is none. */
+    public long echoNs;
     /** The time that the sender would write into an entry; 0 if it knows none. */
     public long clusterTimeNs;
     /** Term of the leader whose time the sender uses. */

@@ -479,6 +479,8 @@ public final class PeerAdapter implements FragmentHandler
         said.term = hasLog ? introduction.term() : 0;
         said.lastIndex = hasLog ? introduction.lastLogIndex() : 0;
         said.lastTerm = hasLog ? introduction.lastLogTerm() : 0;
+        said.sentNs = hasLog ? introduction.sentNs() : 0;
+        said.echoNs = hasLog ? introduction.echoNs() : 0;
         said.isDoubtful = hasLog && Flag.YES.value() == introduction.isDoubtfulRaw();
         said.isLogShort = hasLog && Flag.YES.value() == introduction.isLogShortRaw();
         said.isDiskSlow = hasLog && Flag.YES.value() == introduction.isDiskSlowRaw();

@@ -236,6 +236,8 @@ public final class PeerPublisher implements PeerSender
             .term(of.term)
             .lastLogIndex(of.lastIndex)
             .lastLogTerm(of.lastTerm)
+            .sentNs(of.sentNs)
+            .echoNs(of.echoNs)
             .isDoubtful(flag(of.isDoubtful))
             .isLogShort(flag(of.isLogShort))
             .isDiskSlow(flag(of.isDiskSlow));

@@ -149,7 +149,7 @@ class ReadIndexTest
     }
 
     @Test
-    void shouldAskAgainWhenTheAnswersTookTooLong()
+    void shouldAnswerOnlyEarlierQuestionsWhenTheAnswersTookLong()
     {
         leading();
         final long ticket = solo.raft.askReadIndex();
@@ -158,13 +158,10 @@ class ReadIndexTest
         // The process stands still; the answers lie there when it goes on.
         solo.nowNs += 10 * SoloRaft.TIMEOUT_MAX_NS;
         solo.raft.onCycle(solo.nowNs, solo.epochNs);
+        solo.raft.askReadIndex();
         solo.accept(2, 1, round, 1, 1);
         solo.cycle();
         assertEquals(Role.LEADER, solo.raft.role(), "the answer that lay there is contact");
-        assertEquals(List.of(), solo.readIndexes, "but it says nothing about now");
-        solo.cycle();
-        answerRounds(2);
-        solo.cycle();
         assertEquals(List.of(ticket + ":1"), solo.readIndexes);
     }
 
