@@ -33,16 +33,20 @@ final class StatusCommand extends ClusterCommand
         for (final ClientContext context : contexts)
         {
             final ClusterStatus status;
+            final List<Integer> fullDisks;
             try (StatusSource source = new StatusSource(
                 context, Math.min(cluster.timeoutNs(), TimeUnit.SECONDS.toNanos(2))))
             {
                 status = source.read();
+                fullDisks = source.fullDisks;
             }
             if (contexts.size() > 1 && !output.isJson())
             {
                 System.out.println("group " + context.groupId());
             }
             print(status, contexts.size() > 1 ? context.groupId() : NO_GROUP, output);
+            fullDisks.forEach(id -> (output.isJson() ? System.err : System.out).printf(
+                "%6d  has a full disk: make room for its data directory%n", id));
             code |= status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 ? 0 : 1;
         }
         return code;
@@ -96,10 +100,11 @@ final class StatusCommand extends ClusterCommand
                     MemberStatus.UNBOUNDED == member.doubtfulTo() ? "without a bound" : "up to " + member.doubtfulTo());
             }
         }
-        if (status.leaderId() <= 0 && status.members().stream().anyMatch(member -> 0 != member.doubtfulTo()))
+        if ((status.leaderId() <= 0 || !status.silent().isEmpty()) &&
+            status.members().stream().anyMatch(member -> 0 != member.doubtfulTo()))
         {
-            System.out.println("There is no leader. Start all members: a silent one may have those entries. If that " +
-                "is impossible, see \"ukehi recover-quorum --help\".");
+            System.out.println("Start all members: another one may have those entries. If the members without " +
+                "doubt cannot become a majority, see \"ukehi recover-quorum --help\".");
         }
         status.members().forEach(StatusCommand::printSnapshots);
         for (final int silent : status.silent())

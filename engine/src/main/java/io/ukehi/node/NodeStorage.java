@@ -77,6 +77,7 @@ final class NodeStorage
             .durability(context.durability())
             .corruptionPolicy(context.corruptionPolicy())
             .hasPeers(hasPeers())
+            .errorHandler(errors)
             .hasSnapshots(SnapshotStore.isIn(snapshotStorage))
             .bootId(BootId.read());
         directory = MemberDirectory.open(
@@ -107,6 +108,7 @@ final class NodeStorage
     {
         snapshots = SnapshotStore.open(snapshotStorage, new SnapshotConfig(
             context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention()));
+        snapshots.errorHandler(errors);
         snapshots.damaged().forEach(name -> errors.onError(
             new SnapshotException("the snapshot " + name + " was damaged, and set aside")));
         if (SnapshotStart.hasGap(snapshots, log) && hasPeers() &&
