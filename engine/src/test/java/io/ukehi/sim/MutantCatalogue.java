@@ -489,9 +489,9 @@ final class MutantCatalogue
         add(40, "witnesses: a copy does not wait for them", "internal/consensus/Witnesses",
             " || state.memory.isCopy();", ";");
         add(40, "witnesses: a copy votes for a log without their entries", "internal/consensus/Witnesses",
-            "null == answer || answer.isCoveredBy(lastTerm, lastIndex);", "true;");
+            "null == answer || answer.isCoveredBy(lastTerm, lastIndex) ||", "true ||");
         add(40, "witnesses: a copy believes any leader", "internal/consensus/Witnesses",
-            "(isLeaderConfirmed || haveAllAnswered())", "(state.hasLeader() || haveAllAnswered())");
+            "isLeaderConfirmed || haveAllAnswered()", "state.hasLeader() || haveAllAnswered()");
         add(40, "witnesses: a new directory believes any leader", "internal/consensus/Doubt",
             "&& !isClusterFound ", "&& false ");
         add(40, "suspension: members in doubt confirm reads", "internal/consensus/Leadership",

@@ -136,7 +136,8 @@ final class SimSettings
         applyLimit = random.between(1, random.nextBoolean() ? 4 : 64);
         maxTokenSequence = 0 == random.nextInt(4) ? random.between(2, 60) : FencingToken.MAX_PART;
         keys = random.between(1, 6);
-        requestTimeoutNs = random.between(electionMinNs / 2, 4 * electionMaxNs);
+        farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
+        requestTimeoutNs = 8 * farNs + random.between(electionMinNs / 2, 4 * electionMaxNs);
         lossRate = random.rate(3, 0.4);
         duplicateRate = random.rate(3, 0.4);
         replayRate = random.rate(3, 0.3);
@@ -158,7 +159,8 @@ final class SimSettings
         readers = random.between(1, 4);
         isReadLease = random.nextBoolean();
         leaseReaders = isReadLease ? random.nextInt(readers + 1) : 0;
-        readTimeoutNs = random.nextBoolean() ? requestTimeoutNs : random.between(electionMinNs / 8, electionMinNs);
+        readTimeoutNs = random.nextBoolean() ? requestTimeoutNs :
+            8 * farNs + random.between(electionMinNs / 8, electionMinNs);
         // Twice the drift is what two clocks may differ by; a little more than that must do.
         readLeaseMarginNs = electionMinNs * driftPerMillion * 9 / 4_000_000 + MS;
         corruptionPolicy = corruptionPolicy(random);
@@ -181,7 +183,6 @@ final class SimSettings
         pendingLimit = isMuch ? MUCH_COUNT : random.between(1, 64);
         pendingLength = isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000));
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
-        farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
     }
 
     /** The constant delay between two nodes, which differs from pair to pair. */
@@ -303,7 +304,7 @@ final class SimSettings
     boolean isPunctual()
     {
         // A leader at rest sends fewer heartbeats.
-        return heartbeatNs * 3 / 2 + idleNs + 2 * maxDelayNs < electionMinNs * 3 / 4 &&
+        return heartbeatNs * 3 / 2 + idleNs + 2 * (maxDelayNs + farNs) < electionMinNs * 3 / 4 &&
             FencingToken.MAX_PART == maxTokenSequence && null == snapshots && !isDamaging && null == finale;
     }
 
@@ -317,6 +318,7 @@ final class SimSettings
     public String toString()
     {
         return size + " nodes" + (isChanging ? ", members at first " + members : "") + ", " + durability +
+            (farNs > 0 ? ", up to " + farNs / MS + " ms apart" : "") +
             (isDamaging ? ", damage: " + corruptionPolicy : "") +
             ", election " + electionMinNs / MS + "-" + electionMaxNs / MS +
             " ms, heartbeat " + heartbeatNs / MS + " ms, delay " + minDelayNs / US + "-" + maxDelayNs / US +

@@ -93,7 +93,7 @@ final class Doubt
     /** Whether this node may be elected. */
     boolean mayStand()
     {
-        return (!isDoubtful() || isBlank()) && !witnesses.isWaiting();
+        return (!isDoubtful() || isBlank()) && witnesses.isOwnLogComplete();
     }
 
     /** Whether this node may vote for a candidate whose log ends with an entry; 0 if it is empty. */

@@ -3,6 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
+import io.ukehi.raft.Role;
 import java.util.stream.IntStream;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -18,7 +19,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  *   <li>The wait ends when its own durable log is such a log.</li>
  * </ol>
  * If a witness is silent, no rule can tell an older copy from a member that was only restarted. A cluster must survive
- * the loss of a minority, so the node then trusts its directory: at once if the rest of a majority has been running
+ * the loss of a minority, so the node then does without it: at once if the rest of a majority has been running
  * since the directory last heard it, otherwise after a timeout. It never does so if witnesses are <b>required</b>: by a
  * setting, or because the directory is known to be a copy, or is new in a cluster that has begun.
  */
@@ -36,6 +37,7 @@ final class Witnesses
         long lastTerm;
         long lastIndex;
         boolean hasKeptRunning;
+        long heardNs;
 
         boolean isCoveredBy(final long otherTerm, final long otherIndex)
         {
@@ -106,9 +108,15 @@ final class Witnesses
         for (int i = 0; isWaiting && i < state.membership.peerCount(); i++)
         {
             final Answer answer = answerOf(i);
-            isComplete &= null == answer || answer.isCoveredBy(lastTerm, lastIndex);
+            isComplete &= null == answer || answer.isCoveredBy(lastTerm, lastIndex) ||
+                (!isRequired && state.nowNs() - answer.heardNs > 2 * state.config.introductionIntervalNs);
         }
         return isComplete;
+    }
+
+    boolean isOwnLogComplete()
+    {
+        return !isWaiting || isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex());
     }
 
     /**
@@ -120,6 +128,7 @@ final class Witnesses
     {
         final Answer answer = answers.computeIfAbsent(fromId, id -> new Answer());
         answer.term = Math.max(answer.term, said.term);
+        answer.heardNs = state.nowNs();
         answer.hasKeptRunning = hasKeptRunning;
         // Each answer has what was committed before this node's start, so the shortest one is enough.
         if (!said.isDoubtful && !(answer.isSure && answer.isCoveredBy(said.lastTerm, said.lastIndex)))
@@ -152,12 +161,9 @@ final class Witnesses
     void doWork()
     {
         final long waitedNs = state.nowNs() - sinceNs;
-        if (!isRequired && (hasMajorityKeptRunning() || waitedNs >= state.config.witnessTimeoutNs))
-        {
-            end();
-            return;
-        }
-        if (!isTermKnown && (isLeaderConfirmed || haveAllAnswered()))
+        final boolean isTimedOut = !isRequired && waitedNs >= state.config.witnessTimeoutNs;
+        final boolean isWitnessed = isLeaderConfirmed || haveAllAnswered();
+        if (!isTermKnown && (isWitnessed || isTimedOut || (!isRequired && hasMajorityKeptRunning())))
         {
             CoverageMark.TERM_WITNESSED.hit();
             isTermKnown = true;
@@ -167,27 +173,26 @@ final class Witnesses
                 state.vote(state.nodeId);
             }
         }
-        if (isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex()))
+        if (isTimedOut || Role.LEADER == state.role() || (isWitnessed && isOwnLogComplete()))
         {
-            end();
+            state.memory.isCopy(false);
+            isWaiting = false;
         }
-        else if (!isReported && !(isTermKnown && state.hasLeader()) &&
-            waitedNs >= QUIET_INTERVALS * state.config.introductionIntervalNs)
+        report(waitedNs);
+    }
+
+    private void report(final long waitedNs)
+    {
+        if (isReported && isOwnLogComplete())
+        {
+            isReported = false;
+            state.become(state.role(), state.leaderId());
+        }
+        else if (!isReported && !isOwnLogComplete() && !(isTermKnown && state.hasLeader()) &&
+            Role.FOLLOWER == state.role() && waitedNs >= QUIET_INTERVALS * state.config.introductionIntervalNs)
         {
             isReported = true;
             state.cluster.onWitnessesAwaited(awaited(), isRequired ? 0 : state.config.witnessTimeoutNs);
-            state.become(state.role(), state.leaderId());
-        }
-    }
-
-    private void end()
-    {
-        state.memory.isCopy(false);
-        isWaiting = false;
-        isTermKnown = true;
-        if (isReported)
-        {
-            isReported = false;
             state.become(state.role(), state.leaderId());
         }
     }

@@ -67,6 +67,18 @@ class WitnessesTest
     }
 
     @Test
+    void shouldHeedALateWitnessUntilItFallsSilent()
+    {
+        start(false);
+        hear(2, answerOf(2, 1, 1, 2));
+        hear(3, answerOf(3, 2, 1, 50));
+        assertFalse(wouldVote(2));
+
+        solo.pass(2_001 * MS);
+        assertTrue(wouldVote(2));
+    }
+
+    @Test
     void shouldWaitForASilentVoterUntilTheTimeoutAndShowIt()
     {
         start(false);
