@@ -32,6 +32,7 @@ final class MemberProcesses implements AutoCloseable
     private final int[] ports = FreePorts.draw(2 * SIZE);
     private final Process[] processes = new Process[SIZE + 1];
     private int groupCount = 1;
+    private String settings = "";
 
     MemberProcesses(final Path directory) throws IOException
     {
@@ -42,6 +43,13 @@ final class MemberProcesses implements AutoCloseable
     MemberProcesses groups(final int count)
     {
         groupCount = count;
+        return this;
+    }
+
+    /** Before the start: one more setting of each member. */
+    MemberProcesses setting(final String name, final long value)
+    {
+        settings += name + "=" + value + "\n";
         return this;
     }
 
@@ -65,7 +73,7 @@ final class MemberProcesses implements AutoCloseable
         final Path config = directory.resolve(id + ".properties");
         Files.writeString(config, "ukehi.member.id=" + id + "\nukehi.members=" + members + "\nukehi.data.dir=" +
             data(id) + "\nukehi.corruption.policy=" + policy + "\nukehi.segment.length=2097152\n" +
-            "ukehi.groups=" + groupCount + "\n" +
+            "ukehi.groups=" + groupCount + "\n" + settings +
             "ukehi.driver.mode=EMBEDDED\nukehi.aeron.dir=" + driverDirectory + "-" + id + "\n");
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -124,7 +132,7 @@ final class MemberProcesses implements AutoCloseable
         return GroupClients.connect(groupId -> clientContext().groups(groupCount));
     }
 
-    private ClientContext clientContext()
+    ClientContext clientContext()
     {
         return new ClientContext()
             .embeddedDriver(true)
