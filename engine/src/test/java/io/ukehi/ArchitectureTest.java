@@ -24,6 +24,7 @@ import io.ukehi.internal.LockedFile;
 import io.ukehi.internal.MemberDriver;
 import io.ukehi.internal.SettingsFile;
 import io.ukehi.kv.KvClient;
+import io.ukehi.kv.LeaderLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -238,6 +239,8 @@ class ArchitectureTest
             packageOf("internal.http"), packageOf("internal.media"), packageOf("internal.process"),
             packageOf("internal.repair"), packageOf("internal.store"), packageOf("internal.trial"))
             .and().doNotHaveFullyQualifiedName(EventLine.class.getName())
+            // A lease runs in a client, and must know how long it has waited for an answer.
+            .and().doNotBelongToAnyOf(LeaderLease.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()
             .haveNameMatching("org\\.agrona\\.concurrent\\.(System|Offset|HighRes|Cached).*Clock")

@@ -261,12 +261,18 @@ abstract sealed class RequestingClient extends ReadingClient permits UkehiClient
             {
                 throw new ClientTimeoutException((answers.isLed() ? "no session in" : "no leader of") + " cluster " +
                     ctx.clusterId() + ", group " + ctx.groupId() + " within " + timeoutNs / 1_000_000 + " ms:" +
-                    answers.describe());
+                    describeAbsence());
             }
             checkInterrupt("while looking for a leader");
             idleStrategy.idle(core.poll(replyListener));
         }
         idleStrategy.reset();
+    }
+
+    private String describeAbsence()
+    {
+        return !core.session.isRefused() ? answers.describe() : " the leader has no room for another session: " +
+            "close clients, or raise ukehi.session.limit or the members' heap";
     }
 
     /** From now on the end of a command is kept here, 0 for none, and others are passed on. */
@@ -380,7 +386,7 @@ abstract sealed class RequestingClient extends ReadingClient permits UkehiClient
     {
         final String within = " within " + ctx.messageTimeoutNs() / 1_000_000 + " ms";
         return ReplyCode.NULL_VAL == refusal ?
-            new ClientTimeoutException("no leader took the command" + within + ":" + answers.describe()) :
+            new ClientTimeoutException("no leader took the command" + within + ":" + describeAbsence()) :
             new CommandRejectedException(refusal, "not taken" + within + ": " + Refusals.explain(refusal));
     }
 
