@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.snapshot.SnapshotChunk;
 import io.ukehi.log.Durability;
 import java.util.Arrays;
 import java.util.List;
@@ -143,6 +144,19 @@ final class DiskDamage
                     isHeader ? SECTOR_LENGTH : end);
             }
         }
+    }
+
+    /** A running node reads a part of a snapshot for the first time. Returns the offset of a wrong byte, or -1. */
+    int strikeSnapshot(final SimNode node, final String name)
+    {
+        if (world.isHealed() || random.nextInt(40) >= settings.diskWeight)
+        {
+            return -1;
+        }
+        final int at = random.nextInt(2 * SnapshotChunk.HEADER_LENGTH);
+        world.hit(FaultKind.DAMAGED_SNAPSHOT);
+        say(node, FaultKind.DAMAGED_SNAPSHOT, name, at);
+        return at;
     }
 
     /** As when somebody cleans up, or puts back a part of a copy. */

@@ -109,6 +109,8 @@ public enum FaultKind
     STALE_SECTOR,
     /** The files of the newest segments of a log, or of all segments, are missing. */
     LOST_SEGMENTS,
+    /** A running node reads wrong bytes from a file of a snapshot, until its process ends. */
+    DAMAGED_SNAPSHOT,
     /** One of the two copies of term and vote, or of a mark, is damaged. */
     DAMAGED_COPY,
     /** A machine loses power although nothing was forced on it. */

@@ -1,5 +1,8 @@
 package io.ukehi.sim;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /** The disk of a node, over all its lives: what fails on it, and when. */
 final class NodeDisk implements SimDiskFaults
 {
@@ -16,6 +19,8 @@ final class NodeDisk implements SimDiskFaults
 
     private final World world;
     private final SimNode node;
+    /** Files of snapshots that the present life has read, with the offset of a wrong byte, or -1. */
+    private final Map<String, Integer> wrongBytes = new HashMap<>();
     private SimDisk disk = new SimDisk();
     private FaultKind planned;
     private int countdown;
@@ -72,6 +77,7 @@ final class NodeDisk implements SimDiskFaults
     private void reset()
     {
         planned = null;
+        wrongBytes.clear();
         isDead = false;
         isPowerCut = false;
         hasFailed = false;
@@ -93,6 +99,24 @@ final class NodeDisk implements SimDiskFaults
     {
         disk = disk.handOverAfterPowerCut(chance).faults(this);
         reset();
+    }
+
+    /** A snapshot that is being loaded is spared: the node would end, as after any failure of its disk. */
+    @Override
+    public byte[] read(final String name, final byte[] contents)
+    {
+        if (!name.contains(".part-") || !node.isUp() || node.replica().snapshotLoadedPercent() >= 0)
+        {
+            return contents;
+        }
+        final int at = wrongBytes.computeIfAbsent(name, part -> world.faults().damage().strikeSnapshot(node, part));
+        if (at < 0)
+        {
+            return contents;
+        }
+        final byte[] damaged = contents.clone();
+        damaged[at] ^= 1;
+        return damaged;
     }
 
     @Override

@@ -246,6 +246,11 @@ public final class SimDisk implements Storage
         nameChanges.removeIf(change -> change.file == file);
     }
 
+    byte[] read(final String name, final SimDiskFile file)
+    {
+        return faults.read(name, file.cache());
+    }
+
     private SimDiskFile file(final String name)
     {
         final SimDiskFile file = names.get(name);

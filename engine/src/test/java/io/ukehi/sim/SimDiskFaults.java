@@ -44,6 +44,12 @@ public interface SimDiskFaults
      */
     Fate before(Operation operation, String name, long number);
 
+    /** What a process sees in a file that it opens for reading. The contents must not be changed. */
+    default byte[] read(final String name, final byte[] contents)
+    {
+        return contents;
+    }
+
     /** Power goes before the operation with this number (the first is 0). */
     static SimDiskFaults powerCutAt(final long number)
     {

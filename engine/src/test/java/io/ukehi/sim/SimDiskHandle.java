@@ -27,7 +27,7 @@ final class SimDiskHandle implements StorageFile
         this.name = name;
         this.file = file;
         this.mapping = mapping;
-        this.memory = Storage.Mapping.READ_ONLY == mapping ? file.cache() : file.contents();
+        this.memory = Storage.Mapping.READ_ONLY == mapping ? disk.read(name, file) : file.contents();
         this.buffer = new UnsafeBuffer(memory);
         this.clearedTo = memory.length;
         this.reachedTo = memory.length;

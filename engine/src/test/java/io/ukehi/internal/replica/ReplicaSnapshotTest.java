@@ -15,12 +15,14 @@ import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
+import io.ukehi.log.StorageFullException;
 import io.ukehi.raft.Role;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.statemachine.CommandHeader;
@@ -29,10 +31,14 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of one on a simulated disk: snapshots taken, the log given up below them, and starts from both. */
 class ReplicaSnapshotTest
@@ -128,6 +134,41 @@ class ReplicaSnapshotTest
     private long segments()
     {
         return Arrays.stream(disk.list()).filter(name -> name.endsWith(".seg")).count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReplaceADamagedSnapshotAlthoughNoCommandComes(final boolean isMissing)
+    {
+        final List<Throwable> errors = new ArrayList<>();
+        start();
+        store.errorHandler(errors::add);
+        lead();
+        put(50);
+        replica.takeSnapshot();
+        settle();
+        final long index = wal.lastIndex();
+        assertEquals(index, replica.snapshotIndex());
+        final String part = Arrays.stream(disk.list()).filter(name -> name.contains(".part-")).toList().getLast();
+        disk.flipBit(part, 0, 0);
+        if (isMissing)
+        {
+            disk.lose(part);
+        }
+        disk.capacity(disk.allocated());
+        try (StateRecords records = replica.readSnapshot())
+        {
+            settle();
+            assertThrows(SnapshotException.class, records::read);
+        }
+        assertEquals(index, replica.snapshotIndex(), "it stays while there is no room for another");
+
+        disk.capacity(SimDisk.UNBOUNDED);
+        nowNs += 1000 * MS;
+        settle();
+        assertEquals(index + 1, replica.snapshotIndex());
+        assertEquals(List.of(SnapshotException.class, StorageFullException.class),
+            errors.stream().map(Object::getClass).toList());
     }
 
     @Test
