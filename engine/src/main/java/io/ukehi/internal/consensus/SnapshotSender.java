@@ -112,7 +112,7 @@ final class SnapshotSender
 
     private long stallNs()
     {
-        return 4 * state.config.heartbeatIntervalNs;
+        return 2 * state.patienceNs(peerId);
     }
 
     private boolean open()
