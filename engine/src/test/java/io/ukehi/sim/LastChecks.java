@@ -11,6 +11,7 @@ final class LastChecks
     private final World world;
     private final SimSettings settings;
     private final SimRandom random;
+    private long targetIndex;
 
     LastChecks(final World world, final SimRandom random)
     {
@@ -42,7 +43,7 @@ final class LastChecks
 
     /**
      * Checks that there is a leader within a limited time, that all logs are equal, and that every command has ended
-     * and every timer has fired.
+     * and every timer of the simulator's own state machine has fired.
      */
     void checkLiveness()
     {
@@ -53,7 +54,7 @@ final class LastChecks
             (1 + world.invariants().committedIndex()) * entryNs;
         final long deadlineNs = world.timeNs() + patienceNs;
         while (!world.workload().isQuiet() || !world.sessions().isQuiet() || !world.readers().isQuiet() ||
-            !isConverged() || !world.readers().taps().hasAll())
+            !isConverged() || !isTicking() && !world.readers().taps().hasAll())
         {
             if (world.timeNs() > deadlineNs)
             {
@@ -61,7 +62,8 @@ final class LastChecks
             }
             world.step();
         }
-        if (settings.isPunctual())
+        final boolean isPunctual = settings.isPunctual() && !isTicking();
+        if (isPunctual)
         {
             // A new leader that still applies old entries comes to a long one later than the others.
             while (!hasAppliedAll())
@@ -74,7 +76,7 @@ final class LastChecks
         world.readers().readLast();
         final long readDeadlineNs = world.timeNs() + patienceNs + 2 * world.longCommands().allNs();
         while (!world.workload().hasReadLast() || !world.readers().hasReadLast() ||
-            (settings.isPunctual() && !isConverged()))
+            (isPunctual && !isConverged()))
         {
             if (world.timeNs() > readDeadlineNs)
             {
@@ -82,23 +84,42 @@ final class LastChecks
             }
             world.step();
         }
-        if (settings.isPunctual())
+        if (isPunctual)
         {
             world.longCommands().check();
         }
-        while (null == world.leader() || !hasAppliedAll())
+        while (null == world.leader() || !isTicking() && !hasAppliedAll())
         {
             world.step();
         }
         world.subscribers().readLast(world.leader());
     }
 
+    /** Whether an application has timers. They may be due in a year or set each other, so it never comes to rest. */
+    private boolean isTicking()
+    {
+        return !world.dialect().isKeyValue() && null != world.leader() && world.leader().replica().timerCount() > 0;
+    }
+
+    /** Whether all members have applied what was committed when this was first asked. */
+    private boolean hasCaughtUp(final SimNode leader)
+    {
+        targetIndex = 0 == targetIndex ? world.invariants().committedIndex() : targetIndex;
+        return world.nodes().stream().filter(node -> leader.raft().configuration().isMember(node.id())).allMatch(
+            node -> node.isUp() && !node.isRecovering() && !node.isDoubtful() &&
+                node.raft().leaderId() == leader.id() && node.replica().appliedIndex() >= targetIndex);
+    }
+
     private boolean isConverged()
     {
         final SimNode leader = world.leader();
-        if (null == leader || leader.raft().isReconfiguring() || !isVoter(leader) || leader.replica().timerCount() > 0)
+        if (null == leader || leader.raft().isReconfiguring() || !isVoter(leader))
         {
             return false;
+        }
+        if (leader.replica().timerCount() > 0)
+        {
+            return isTicking() && hasCaughtUp(leader);
         }
         final long lastIndex = leader.log().lastIndex();
         for (final SimNode node : world.nodes())

@@ -245,12 +245,13 @@ final class Readers
         }
         current[reader] = NONE;
         final boolean isAnswered = QueryCode.ANSWERED.value() == (event.b >> 8 & 0xFF);
+        final boolean isUnsupported = QueryCode.REJECTED_UNSUPPORTED.value() == (event.b >> 8 & 0xFF);
         if (isAnswered && NONE != rows[read])
         {
             history.seen(rows[read], (int)(event.b >> 16));
             history.end(rows[read], History.COMMITTED, (int)(event.b & 0xFF), event.c, world.events());
         }
-        if (isAnswered && isReadingLast)
+        if (isReadingLast && (isAnswered || isUnsupported))
         {
             answeredLast++;
         }
