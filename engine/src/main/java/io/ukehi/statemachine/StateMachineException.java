@@ -1,5 +1,8 @@
 package io.ukehi.statemachine;
 
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /**
  * The state machine threw an exception. It may have applied a part of the command, so the replica can neither go on nor
  * try again: the node stops, and a restart rebuilds the state from the log. If the cause is the state machine and not
@@ -8,15 +11,29 @@ package io.ukehi.statemachine;
 public final class StateMachineException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
+    private static final Pattern LIBRARIES = Pattern.compile(
+        "(java|jdk|sun|kotlin|scala|org.agrona|io.aeron|io.ukehi.internal|io.ukehi.statemachine)\\.");
 
     private final long index;
     private final long term;
 
     public StateMachineException(final String call, final long index, final long term, final Throwable cause)
     {
-        super("the state machine threw from " + call + " at index " + index + " of term " + term + ": " + cause, cause);
+        super("the state machine threw from " + call + " at index " + index + " of term " + term + ": " + cause +
+            placeOf(cause) + (cause instanceof OutOfMemoryError ?
+            ". Start the member with more memory (-Xmx, -XX:MaxDirectMemorySize)" :
+            ". Correct the state machine, then start the member again: see the manual's page on troubleshooting"),
+            cause);
         this.index = index;
         this.term = term;
+    }
+
+    /** The innermost frame of the application's own code, which may have called a library that threw. */
+    private static String placeOf(final Throwable cause)
+    {
+        return Stream.ofNullable(cause).flatMap(thrown -> Stream.of(thrown.getStackTrace()))
+            .filter(frame -> !LIBRARIES.matcher(frame.getClassName()).lookingAt())
+            .findFirst().map(frame -> " at " + frame).orElse("");
     }
 
     /** Log index of the command, or the last one applied if the state machine threw outside of a command. */
