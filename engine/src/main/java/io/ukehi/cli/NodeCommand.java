@@ -28,6 +28,9 @@ final class NodeCommand implements Callable<Integer>
     /** While the same leader leads: a node at rest wakes as rarely as possible. */
     private static final int STEADY_INTERVAL_MS = 1000;
 
+    /** The store of a group with 96 MiB of direct memory. With less, full queues and a full store may not both fit. */
+    private static final long MIN_STORE_LENGTH = 16 << 20;
+
     /** The JDK's HTTP server reads this once, when it is loaded. By default it accepts any number of connections. */
     private static final String MAX_CONNECTIONS_PROP_NAME = "jdk.httpserver.maxConnections";
     private static final String MAX_CONNECTIONS = "256";
@@ -73,6 +76,12 @@ final class NodeCommand implements Callable<Integer>
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +
                 " takes clients at " + context.ownAddress().clientEndpoint() + ", " +
                 (1 == nodes.size() ? "log in " + data : nodes.size() + " groups, logs in " + data.getParent())));
+            if (context.stateMachine().stateCapacity() < MIN_STORE_LENGTH)
+            {
+                System.out.println(EventLine.of(EventLine.Level.WARN, "member " + context.memberId() +
+                    " has little memory, and may end under load: give it at least 96 MiB for each group " +
+                    "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)"));
+            }
             final List<RoleReporter> reporters = nodes.stream().map(RoleReporter::new).toList();
             final Supervisor supervisor = new Supervisor(System.getenv(), Supervisor::send);
             supervisor.onReady();
