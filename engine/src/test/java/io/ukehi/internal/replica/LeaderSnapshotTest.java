@@ -1,0 +1,137 @@
+package io.ukehi.internal.replica;
+
+import static io.ukehi.internal.raft.Messages.ack;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.AckKind;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.PeerMessage;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.sim.SimDisk;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.SnapshotWriter;
+import io.ukehi.statemachine.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** A leader whose commands wait while it writes a snapshot. Its follower acknowledges, but never takes over. */
+class LeaderSnapshotTest extends ReplicaHarness
+{
+    private final SnapshotStore store = SnapshotStore.open(new SimDisk(), new SnapshotConfig(1, 1, 32 * 1024, 1));
+    private final List<Long> taken = new ArrayList<>();
+    private boolean isHelperRunning = true;
+    private int transfers;
+
+    private record Simple(UnsafeBuffer state) implements StateMachine
+    {
+        @Override
+        public void onCommand(
+            final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
+            final Reply reply)
+        {
+            state.putLong(0, header.index());
+        }
+
+        @Override
+        public SnapshotTask onTakeSnapshot()
+        {
+            return writer -> writer.write(state, 0, state.capacity());
+        }
+    }
+
+    private void lead(final int stateLength, final long entries, final long intervalNs)
+    {
+        replica = new Replica(new RaftConfig().nodeId(1).members(1, 2, 3), log, hardState, DoubtStore.NONE, sender,
+            new Simple(new UnsafeBuffer(new byte[stateLength])), new ReplicaLimits(1000), told)
+            .snapshots(store, new SnapshotPolicy(entries, 0, intervalNs, 0, 1000, 1000, 1 << 20));
+        replica.start();
+        lead(3);
+    }
+
+    private void answerHeartbeats()
+    {
+        cycle();
+        final long match = log.lastIndex();
+        for (final PeerMessage.Heartbeat sent : sender.sent(PeerMessage.Heartbeat.class, 2))
+        {
+            replica.raft().step(ack(2, AckKind.ACCEPTED, sent.term(), 0, sent.sequence(), 5, match, match, 0, 0));
+        }
+        sender.clear();
+    }
+
+    private void runTo(final long index)
+    {
+        while (log.lastIndex() < index)
+        {
+            assertTrue(propose(1, "a") > 0);
+            acknowledge();
+            transfers += replica.raft().isTransferring() ? 1 : 0;
+            while (replica.raft().isTransferring() || isHelperRunning && replica.snapshotTakenBytes() >= 0)
+            {
+                store.worker().doWork();
+                answerHeartbeats();
+            }
+            if (replica.snapshotIndex() > 0 && !taken.contains(replica.snapshotIndex()))
+            {
+                taken.add(replica.snapshotIndex());
+            }
+        }
+    }
+
+    @Test
+    void shouldTakeShortSnapshotsItself()
+    {
+        lead(40, 10, 0);
+        runTo(205);
+        assertEquals(0, transfers);
+        assertEquals(20, taken.size());
+    }
+
+    @Test
+    void shouldSkipLongSnapshotsAgainAfterAFailedTransfer()
+    {
+        lead(SnapshotWriter.MAX_RECORD_LENGTH, 10, 0);
+        runTo(345);
+        assertEquals(List.of(10L, 170L, 330L), taken);
+        assertEquals(2, transfers);
+    }
+
+    @Test
+    void shouldCountASkippedSnapshotByTimeOnceInEachInterval()
+    {
+        lead(SnapshotWriter.MAX_RECORD_LENGTH, 0, 400 * MS);
+        runTo(900);
+        assertEquals(0, transfers);
+        assertEquals(1, taken.size());
+    }
+
+    @Test
+    void shouldTakeARequestedSnapshotAfterOneFailedTransfer()
+    {
+        lead(SnapshotWriter.MAX_RECORD_LENGTH, 10, 0);
+        runTo(12);
+        replica.takeSnapshot();
+        runTo(15);
+        assertEquals(1, transfers);
+        assertEquals(2, taken.size());
+    }
+
+    @Test
+    void shouldNotLetCommandsWaitForTheDisk()
+    {
+        lead(40, 10, 0);
+        runTo(15);
+        isHelperRunning = false;
+        runTo(25);
+        assertEquals(25, replica.appliedIndex());
+        assertTrue(replica.snapshotTakenBytes() > 0);
+    }
+}
