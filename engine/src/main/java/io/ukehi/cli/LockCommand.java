@@ -11,8 +11,11 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.LeaderLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +35,8 @@ final class LockCommand implements Callable<Integer>
 
     private static final long POLL_MS = 20;
     private static final long GRACE_MS = 5_000;
+    /** The command gets this last part of a lease that was not renewed to end by itself. */
+    private static final int GRACE_PART = 5;
     /** A decoder replaces invalid bytes by this character. */
     private static final char NO_TEXT = '\uFFFD';
 
@@ -42,7 +47,8 @@ final class LockCommand implements Callable<Integer>
         names = "--lease",
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
-        description = "Time until the lock is free if this process dies. Default: ${DEFAULT-VALUE}.",
+        description = "Time until the lock is free if this process dies; at most ukehi.session.timeout counts. " +
+            "Default: ${DEFAULT-VALUE}.",
         defaultValue = "10")
     private int leaseSeconds;
 
@@ -53,8 +59,10 @@ final class LockCommand implements Callable<Integer>
         description = "The command to run, after \"--\".")
     private List<String> command;
 
+    private volatile boolean isRenewing = true;
+
     @Override
-    public Integer call() throws IOException, InterruptedException
+    public Integer call() throws IOException, InterruptedException, ExecutionException
     {
         final String lock = lockName();
         try (UkehiClient client = UkehiClient.connect(cluster.contextOf(List.of(StoreInput.key(name)))))
@@ -80,7 +88,8 @@ final class LockCommand implements Callable<Integer>
     }
 
     /** A signal that ends this process also ends the command, so that it never runs beside that of the next holder. */
-    private int run(final UkehiClient client, final LeaderLease lease) throws IOException, InterruptedException
+    private int run(final UkehiClient client, final LeaderLease lease)
+        throws IOException, InterruptedException, ExecutionException
     {
         final ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put(TOKEN_VARIABLE, Long.toUnsignedString(lease.token()));
@@ -89,59 +98,89 @@ final class LockCommand implements Callable<Integer>
             UkehiClient closing = client;
             MarkedProcesses processes = new MarkedProcesses(builder))
         {
-            final Process process = processes.command();
-            boolean isHeld = true;
-            boolean isDone = false;
+            // A renewal may wait for longer than the lease lasts, so another thread ends the command.
+            final long graceNs = graceNs(closing);
+            final FutureTask<Boolean> watch = new FutureTask<>(() -> watch(processes, stop, lease, graceNs));
+            final Thread watcher = new Thread(watch, "ukehi-lock");
+            watcher.start();
             try
             {
-                while (isHeld && !isDone && !stop.await(0))
+                // The command has one token, so a lost lock is not acquired again.
+                while (!watcher.join(Duration.ofMillis(POLL_MS)) && LeaderLease.NO_TOKEN != lease.token())
                 {
-                    isDone = process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
-                    isHeld = isDone || isHeld(closing, lease);
+                    hold(closing, lease);
                 }
             }
             finally
             {
-                if (!isDone)
-                {
-                    processes.end(GRACE_MS, () -> isHeld(closing, lease));
-                }
+                isRenewing = false;
+                watcher.join();
             }
-            if (!isHeld)
+            if (!watch.get())
             {
-                System.err.println("ukehi: the lock \"" + name + "\" is lost, and the command was ended");
                 return EXIT_LOST;
             }
             lease.release();
-            return process.exitValue();
+            return processes.command().waitFor();
         }
+    }
+
+    /** Waits for the end of the command, or ends it. Returns false if that was because of the lock. */
+    private boolean watch(
+        final MarkedProcesses processes, final StopSignal stop, final LeaderLease lease, final long graceNs)
+        throws InterruptedException
+    {
+        boolean isHeld = true;
+        while (isHeld && !stop.await(0))
+        {
+            if (processes.command().waitFor(POLL_MS, TimeUnit.MILLISECONDS))
+            {
+                return true;
+            }
+            isHeld = isRenewing && lease.isHeld(System.nanoTime() + graceNs);
+        }
+        // If somebody has broken the lock, there is no end of a lease to keep.
+        final boolean isBroken = LeaderLease.NO_TOKEN == lease.token();
+        processes.end(GRACE_MS, () -> !isBroken && !lease.isHeld(System.nanoTime()));
+        if (!isHeld)
+        {
+            System.err.println("ukehi: the lock \"" + name + "\" is lost, and the command was ended");
+        }
+        return isHeld;
+    }
+
+    private long graceNs(final UkehiClient client)
+    {
+        final long leaseNs = Math.min(TimeUnit.SECONDS.toNanos(leaseSeconds), client.sessionTimeoutNs());
+        return Math.min(leaseNs / GRACE_PART, TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
     }
 
     private boolean acquire(final UkehiClient client, final LeaderLease lease) throws InterruptedException
     {
         final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
-        while (!isHeld(client, lease))
+        hold(client, lease);
+        while (!lease.isHeld(System.nanoTime() + 2 * graceNs(client)))
         {
             if (System.nanoTime() - deadlineNs >= 0)
             {
                 return false;
             }
             Thread.sleep(POLL_MS);
+            hold(client, lease);
         }
         return true;
     }
 
-    private static boolean isHeld(final UkehiClient client, final LeaderLease lease)
+    private static void hold(final UkehiClient client, final LeaderLease lease)
     {
         try
         {
             client.poll((correlationId, outcome, code, index, token, buffer, offset, length) -> {});
-            return lease.doWork(System.nanoTime());
+            lease.doWork(System.nanoTime());
         }
-        catch (final UkehiClientException ex)
+        catch (final UkehiClientException ignore)
         {
             // There may be no leader at this moment. The lock stays held until its lease ends.
-            return lease.isHeld(System.nanoTime());
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.ukehi.kv;
 
+import org.agrona.concurrent.NanoClock;
+
 /**
  * Holds a lock for as long as possible, to elect one of several programs as the leader of something outside the
  * cluster. The program calls {@link #doWork} again and again, acts while {@link #isHeld}, and passes {@link #token()}
@@ -16,8 +18,11 @@ package io.ukehi.kv;
  * program works most of the time, the token that two never do.
  * <p>
  * The lease counts from before the request, on this program's monotonic clock, and is a twentieth shorter than the
- * cluster's, because clocks differ. It is renewed after a third. Used by the thread of the {@link KvClient}, which must
- * also poll the client below it: a session that expires loses its locks.
+ * cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no longer than
+ * {@code ukehi.session.timeout}. It is renewed after a third of that time. Release it before you close the client.
+ * <p>
+ * Used by the thread of the {@link KvClient}, which must also poll the client below it. Any thread may call
+ * {@link #isHeld} and {@link #token()}, also while {@link #doWork} waits for a cluster that is out of reach.
  */
 public final class LeaderLease
 {
@@ -27,12 +32,49 @@ public final class LeaderLease
     private static final int RENEWALS = 3;
     private static final int DRIFT_PART = 20;
 
-    private final KvClient store;
-    private final String name;
+    /** What a lease needs of a cluster and of its clock, so that both can be simulated. */
+    interface Cluster extends NanoClock
+    {
+        /** Renews a lock, or acquires it if there is none. Returns null if it is not held. */
+        KvLock hold(KvLock lock, long leaseNs);
+
+        void release(KvLock lock);
+
+        long sessionTimeoutNs();
+    }
+
+    private record Store(KvClient store, String name) implements Cluster
+    {
+        @Override
+        public KvLock hold(final KvLock lock, final long leaseNs)
+        {
+            return null == lock ? store.acquire(name, leaseNs) : store.renew(lock, leaseNs);
+        }
+
+        @Override
+        public void release(final KvLock lock)
+        {
+            store.release(lock);
+        }
+
+        @Override
+        public long sessionTimeoutNs()
+        {
+            return store.client().sessionTimeoutNs();
+        }
+
+        @Override
+        public long nanoTime()
+        {
+            return System.nanoTime();
+        }
+    }
+
+    private final Cluster cluster;
     private final long leaseNs;
-    private KvLock lock;
+    private volatile KvLock lock;
+    private volatile long endNs;
     private long dueNs;
-    private long endNs;
     private boolean hasBegun;
 
     /**
@@ -42,8 +84,12 @@ public final class LeaderLease
      */
     public LeaderLease(final KvClient store, final String name, final long leaseNs)
     {
-        this.store = store;
-        this.name = name;
+        this(new Store(store, name), leaseNs);
+    }
+
+    LeaderLease(final Cluster cluster, final long leaseNs)
+    {
+        this.cluster = cluster;
         this.leaseNs = leaseNs;
     }
 
@@ -52,18 +98,26 @@ public final class LeaderLease
      * call then tries again.
      *
      * @param nowNs monotonic time in nanoseconds.
-     * @return whether the lock is held.
+     * @return whether the lock is held when this call ends.
      */
     public boolean doWork(final long nowNs)
     {
-        if (!hasBegun || nowNs - dueNs >= 0)
+        if (hasBegun && nowNs - dueNs < 0)
         {
-            hasBegun = true;
-            lock = null == lock ? store.acquire(name, leaseNs) : store.renew(lock, leaseNs);
-            dueNs = nowNs + leaseNs / RENEWALS;
-            endNs = nowNs + leaseNs - leaseNs / DRIFT_PART;
+            return isHeld(nowNs);
         }
-        return isHeld(nowNs);
+        final long askedNs = cluster.nanoTime();
+        final KvLock held = cluster.hold(lock, leaseNs);
+        // The request was also a sign of life of the session.
+        final long safeNs = Math.min(leaseNs, cluster.sessionTimeoutNs());
+        if (null != held)
+        {
+            endNs = nowNs + safeNs - safeNs / DRIFT_PART;
+        }
+        lock = held;
+        dueNs = nowNs + safeNs / RENEWALS;
+        hasBegun = true;
+        return isHeld(nowNs + cluster.nanoTime() - askedNs);
     }
 
     /**
@@ -79,7 +133,8 @@ public final class LeaderLease
     /** The fencing token of the acquisition, or {@link #NO_TOKEN}; the same for as long as the lock is held. */
     public long token()
     {
-        return null == lock ? NO_TOKEN : lock.token();
+        final KvLock held = lock;
+        return null == held ? NO_TOKEN : held.token();
     }
 
     /** Releases the lock, so that others need not wait for the end of the lease. */
@@ -90,7 +145,7 @@ public final class LeaderLease
             final KvLock held = lock;
             lock = null;
             hasBegun = false;
-            store.release(held);
+            cluster.release(held);
         }
     }
 }

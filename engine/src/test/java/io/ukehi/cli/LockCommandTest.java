@@ -115,4 +115,29 @@ class LockCommandTest
         assertEquals(LockCommand.EXIT_LOST, UkehiTool.run("lock", "-e", endpoints, "--timeout", "10", "--lease", "3",
             "venue", "--", "sleep", "100"));
     }
+
+    @Test
+    void shouldKillTheCommandWhileARenewalStillWaits() throws Exception
+    {
+        final Path pid = directory.resolve("pid");
+        final Thread holder = new Thread(() -> UkehiTool.run(
+            "lock", "-e", endpoints, "--timeout", "3600", "--lease", "3", "venue", "--", "sh", "-c",
+            "trap '' TERM; echo $$ > " + pid + ".new; mv " + pid + ".new " + pid + "; exec sleep 100"));
+        holder.start();
+        while (!Files.exists(pid))
+        {
+            Thread.sleep(10);
+        }
+        final ProcessHandle command = ProcessHandle.of(Long.parseLong(Files.readString(pid).trim())).orElseThrow();
+        node.close();
+        try
+        {
+            assertFalse(command.onExit().get(30, TimeUnit.SECONDS).isAlive());
+        }
+        finally
+        {
+            holder.interrupt();
+            holder.join();
+        }
+    }
 }

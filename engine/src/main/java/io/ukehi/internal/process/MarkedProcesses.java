@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -73,9 +74,9 @@ public final class MarkedProcesses implements AutoCloseable
      * Asks all to end, and kills those that have not after a while.
      *
      * @param graceMs   how long that is.
-     * @param whileWait called again and again meanwhile.
+     * @param isOverdue whether they must be killed before that.
      */
-    public void end(final long graceMs, final Runnable whileWait) throws InterruptedException
+    public void end(final long graceMs, final BooleanSupplier isOverdue) throws InterruptedException
     {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMs);
         List<ProcessHandle> left = living();
@@ -83,8 +84,7 @@ public final class MarkedProcesses implements AutoCloseable
         while (!left.isEmpty())
         {
             Thread.sleep(POLL_MS);
-            whileWait.run();
-            if (System.nanoTime() - deadlineNs >= 0)
+            if (System.nanoTime() - deadlineNs >= 0 || isOverdue.getAsBoolean())
             {
                 left.forEach(ProcessHandle::destroyForcibly);
             }
