@@ -5,7 +5,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.check.History;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
-import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -35,7 +34,8 @@ final class KvDialect implements Dialect
     @Override
     public StateMachine newStateMachine()
     {
-        return new TimedMachine(new PushingMachine(new KvStateMachine(), subscribers), longestTimerNs);
+        return new TimedMachine(
+            new PushingMachine(new StoreUser(subscribers, longestTimerNs), subscribers), longestTimerNs);
     }
 
     /** A CAS with two of the longest values. */

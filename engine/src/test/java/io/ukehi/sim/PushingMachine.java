@@ -49,16 +49,17 @@ final class PushingMachine extends WrappedMachine
     {
         final long seed = random.nextLong();
         final int length = Subscribers.write(message, seed);
+        final Subscribers.Message sent = Subscribers.Message.of(index, message, 0, length);
         if (sessionId > 0 && random.nextBoolean())
         {
             final long number = services.push(sessionId, message, 0, length);
             Violation.check(number > 0, "a session can be sent to while its commands are applied", 0, index);
-            subscribers.onSent(true, sessionId, number, index, seed);
+            subscribers.onSent(true, sessionId, number, sent);
         }
         else
         {
             final long topic = random.nextInt(Subscribers.TOPICS);
-            subscribers.onSent(false, topic, services.publish(topic, message, 0, length), index, seed);
+            subscribers.onSent(false, topic, services.publish(topic, message, 0, length), sent);
         }
     }
 }

@@ -27,6 +27,14 @@ final class TapMutants
                 "return subscription.send(after, records, 0, length);",
                 "return subscription.send(after - 1, records, 0, length);"),
             new Mutant("a restarted member forgets which commands were not applied", 64,
-                "internal/replica/ReplicaSnapshots", "encode(taken.index())", "encode(0)"));
+                "internal/replica/ReplicaSnapshots", "encode(taken.index())", "encode(0)"),
+            new Mutant("a reader's log may be of any history", 64, "tap/LogReceiver",
+                "if (identity != history)", "if (false)"),
+            new Mutant("a reader's index may be beyond the end of the log", 64, "internal/streams/LogSource",
+                "if (from - 1 > applied)", "if (false)"),
+            new Mutant("a reader's exception makes it skip a command", 64, "tap/LogReceiver",
+                "nextIndex = records.index();", "nextIndex = records.index() + 1;"),
+            new Mutant("a reader's half snapshot is followed by commands", 64, "tap/LogReceiver",
+                "isSnapshotDue |= null != loader;", ""));
     }
 }

@@ -1,9 +1,7 @@
 package io.ukehi.sim;
 
-import io.ukehi.codecs.client.LogRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.client.StreamReceiver;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.streams.LogSource;
@@ -11,27 +9,31 @@ import io.ukehi.internal.streams.ReadRate;
 import io.ukehi.internal.streams.SnapshotSource;
 import io.ukehi.internal.streams.StreamSink;
 import io.ukehi.internal.streams.Streams;
+import io.ukehi.push.Position;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.tap.LinkedReceiver;
+import io.ukehi.tap.LogListener;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A subscriber of the log, which reads from one node after another, is started again now and then, and must get each
- * applied command once. If the log no longer reaches back, it goes on behind a snapshot. The nodes' side and the
- * receivers are the production classes.
+ * A subscriber of the log, which reads from one node after another, throws, is started again from its position or from
+ * one of another history, and must get each applied command once. If the log no longer reaches back, it goes on behind
+ * a snapshot. The nodes' side and the receiver are the production classes.
  */
 final class Taps
 {
     private static final SourceKind[] SOURCES = {SourceKind.LOG, SourceKind.SNAPSHOT};
     private static final int HEADER_LENGTH = 12;
     private static final int MAX_LEADERLESS = 4;
-    /** Numbers of subscriptions in one life of the subscriber, and of subscriptions to the log in all. */
-    private static final long IDS = 1 << 16;
-    private static final long SNAPSHOT_IDS = 1L << 32;
+    /** Numbers of subscriptions in one life of the subscriber. */
+    private static final long IDS = 1L << 40;
     private static final long BYTES_PER_SECOND = 1 << 30;
 
     private final World world;
@@ -40,21 +42,21 @@ final class Taps
     /** Of each node's present life. */
     private final Streams[] streams;
     private final Replica[] owners;
-    private final LogRecordDecoder record = new LogRecordDecoder();
     private final UnsafeBuffer header = new UnsafeBuffer(new byte[HEADER_LENGTH]);
     /** Last command of each session that was delivered. */
     private final Map<Long, Long> sequences = new HashMap<>();
     /** Commands without a session that were delivered. */
     private final Set<Long> others = new HashSet<>();
-    private StreamReceiver log;
-    private StreamReceiver snapshot;
+    private Link link;
     /** Another one in each life of the subscriber. */
     private long clientId;
     private long lastRequestNs;
     private int target;
     private long nextIndex = 1;
     private long lastArrivalNs;
-    private boolean isSnapshotWanted;
+    private boolean isHalfLoaded;
+    /** Whether the subscriber has a position of another history, and was not told yet. */
+    private boolean isForeign;
     /** How often in a row the node has known no leader: it may never get anything new. */
     private int leaderlessCount;
 
@@ -65,21 +67,29 @@ final class Taps
         this.random = random;
         streams = new Streams[settings.size + 1];
         owners = new Replica[settings.size + 1];
-        begin();
+        begin(Position.ofIndex(1));
         wake();
     }
 
     /** The subscriber is started, and knows only where it was. */
-    private void begin()
+    private void begin(final Position from)
     {
         target = 1 + random.nextInt(settings.size);
         clientId++;
-        final long firstId = clientId * IDS;
-        log = new StreamReceiver(
-            SourceKind.LOG, firstId, StreamReceiver.MIN_WINDOW_LENGTH, settings.electionMinNs, new Commands());
-        snapshot = new StreamReceiver(
-            SourceKind.SNAPSHOT, firstId + SNAPSHOT_IDS, StreamReceiver.MIN_WINDOW_LENGTH, settings.electionMinNs,
-            new State());
+        link = new Link(Position.parse(from.toString()));
+    }
+
+    private void restart()
+    {
+        world.hit(FaultKind.TAP_RESTART);
+        final Position stored = link.position();
+        if (isForeign || 0 == stored.history() || random.nextInt(3) > 0)
+        {
+            begin(stored);
+            return;
+        }
+        isForeign = true;
+        begin(random.nextBoolean() ? new Position(~stored.history(), stored.index(), 0) : Position.ofIndex(IDS));
     }
 
     /** Without faults one member after the other, as a real subscriber, or it might not find the only one in time. */
@@ -113,49 +123,76 @@ final class Taps
     {
         if (!world.isHealed() && 0 == random.nextInt(50))
         {
-            world.hit(FaultKind.TAP_RESTART);
-            begin();
+            restart();
         }
-        final StreamReceiver open = log.isOpen() ? log : snapshot;
         final SimNode node = world.node(target);
         leaderlessCount = node.isUp() && RaftListener.NO_LEADER != node.raft().leaderId() ? 0 : leaderlessCount + 1;
-        if (leaderlessCount > MAX_LEADERLESS ||
-            open.isOpen() && open.silenceNs(world.timeNs()) > 3 * settings.electionMaxNs)
+        if (leaderlessCount > MAX_LEADERLESS || !world.isHealed() && 0 == random.nextInt(isHalfLoaded ? 2 : 20))
         {
-            open.end();
-            leaderlessCount = 0;
-            target = otherTarget();
+            link.leave("no leader, or no connection", world.timeNs());
         }
-        if (open.isOpen())
-        {
-            open.doWork(world.timeNs());
-        }
-        else if (isSnapshotWanted)
-        {
-            snapshot.subscribe(this::send, 0, null, world.timeNs());
-        }
-        else
-        {
-            log.subscribe(this::send, nextIndex, null, world.timeNs());
-        }
+        poll();
         wake();
     }
 
-    private boolean send(
-        final long subscriptionId,
-        final SourceKind source,
-        final long position,
-        final long credit,
-        final DirectBuffer bytes)
+    private void poll()
     {
-        lastRequestNs = Math.max(lastRequestNs, world.timeNs() + delayNs());
-        final SimEvent event = world.queue().take(SimEvent.Kind.TAP_REQUEST, lastRequestNs, target);
-        event.a = subscriptionId;
-        event.b = position;
-        event.c = credit;
-        event.from = source.value();
-        world.queue().put(event);
-        return true;
+        final SimNode node = world.node(target);
+        try
+        {
+            link.poll(node.isUp() ? node.raft().clusterIdentity() : 0, world.timeNs());
+        }
+        catch (final Throwable thrown)
+        {
+            Subscriber.rethrowUnplanned(thrown);
+        }
+        if (!isForeign && !isHalfLoaded)
+        {
+            passTo(link.position().index());
+        }
+    }
+
+    /** From the subscriber to its node. */
+    private final class Link extends LinkedReceiver
+    {
+        Link(final Position from)
+        {
+            super(from, settings.electionMaxNs, world::timeNs, new Model());
+        }
+
+        @Override
+        public boolean send(
+            final long id, final SourceKind source, final long position, final long credit, final DirectBuffer bytes)
+        {
+            lastRequestNs = Math.max(lastRequestNs, world.timeNs() + delayNs());
+            final SimEvent event = world.queue().take(SimEvent.Kind.TAP_REQUEST, lastRequestNs, target);
+            event.a = clientId * IDS + id;
+            event.b = position;
+            event.c = credit;
+            event.from = source.value();
+            world.queue().put(event);
+            return true;
+        }
+
+        @Override
+        public void leave(final String reason, final long nowNs)
+        {
+            super.leave(reason, nowNs);
+            leaderlessCount = 0;
+            target = otherTarget();
+        }
+
+        @Override
+        public boolean isLastToTry()
+        {
+            return world.isHealed() || random.nextBoolean();
+        }
+
+        @Override
+        public void onProgress()
+        {
+            leaderlessCount = 0;
+        }
     }
 
     private long delayNs()
@@ -166,8 +203,7 @@ final class Taps
     /** A request arrives at a node. */
     void onRequest(final SimNode node, final SimEvent event)
     {
-        streamsOf(node).onSubscribe(
-            event.a % SNAPSHOT_IDS / IDS, event.a, SOURCES[event.from], event.b, event.c, header, 0, 0);
+        streamsOf(node).onSubscribe(event.a / IDS, event.a, SOURCES[event.from], event.b, event.c, header, 0, 0);
     }
 
     private Streams streamsOf(final SimNode node)
@@ -238,110 +274,119 @@ final class Taps
         @Override
         public boolean isConnected(final long id)
         {
-            return id == clientId;
+            return id == clientId && node.id() == target;
         }
     }
 
     /** Something arrives at the subscriber. */
     private void onData(final SimEvent event)
     {
-        if (event.buffer.getInt(8) != target)
+        if (event.buffer.getInt(8) == target && event.a / IDS == clientId)
         {
-            return;
-        }
-        (event.a < SNAPSHOT_IDS ? log : snapshot).onStreamData(
-            event.a, event.b, event.c, event.buffer.getInt(0), StreamCode.get((short)event.buffer.getInt(4)),
-            event.buffer, HEADER_LENGTH, event.length - HEADER_LENGTH, world.timeNs());
-        if (log.isOpen())
-        {
-            nextIndex = Math.max(nextIndex, log.position());
+            final long id = event.a % IDS;
+            link.receiverOf(id).onStreamData(
+                id, event.b, event.c, event.buffer.getInt(0), StreamCode.get((short)event.buffer.getInt(4)),
+                event.buffer, HEADER_LENGTH, event.length - HEADER_LENGTH, world.timeNs());
         }
     }
 
-    /** Whether the subscriber has everything. */
+    /** Whether the subscriber has everything. Half a snapshot stays so if all snapshots were lost meanwhile. */
     boolean hasAll()
     {
-        return nextIndex > world.invariants().committedIndex();
+        return !isForeign && (isHalfLoaded ?
+            0 == world.leader().replica().snapshotIndex() : nextIndex > world.invariants().committedIndex());
     }
 
-    private final class Commands implements StreamReceiver.Handler
+    /** Nothing was applied between the last command and an index. */
+    private void passTo(final long index)
     {
-        @Override
-        public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
+        Violation.check(index >= nextIndex, "a subscriber gets each index once", target, index);
+        Violation.check(index <= world.invariants().committedIndex() + 1,
+            "a subscriber passes only what is committed", target, index);
+        for (; nextIndex < index; nextIndex++)
         {
-            for (int at = offset; at < offset + length;)
-            {
-                record.wrap(buffer, at, LogRecordDecoder.BLOCK_LENGTH, LogRecordDecoder.SCHEMA_VERSION);
-                onCommand();
-                at += BitUtil.align(LogRecordDecoder.BLOCK_LENGTH + record.length(), Long.BYTES);
-            }
-            checkPassed(position);
-            nextIndex = position;
+            Violation.check(
+                !world.workload().isApplied(nextIndex), "a subscriber gets every applied command", target, nextIndex);
         }
+    }
 
-        private void onCommand()
+    private final class Model implements LogListener, SnapshotLoader
+    {
+        private long loadedIndex;
+
+        @Override
+        public void onCommand(final CommandHeader command, final DirectBuffer buffer, final int at, final int length)
         {
-            final long index = record.index();
-            Violation.check(index >= nextIndex, "a subscriber gets each index once", target, index);
+            final long index = command.index();
+            Violation.check(!isForeign, "a position of another history gets no commands", target, index);
+            Violation.check(!isHalfLoaded, "no command follows half a snapshot", target, index);
             Violation.check(index <= world.invariants().committedIndex(),
                 "a subscriber gets only what is committed", target, index);
-            checkPassed(index);
+            throwNowAndThen();
+            passTo(index);
             nextIndex = index + 1;
-            if (record.sessionId() > 0)
+            if (command.sessionId() > 0)
             {
-                final Long last = sequences.put(record.sessionId(), record.sequence());
-                Violation.check(null == last || last < record.sequence(),
+                final Long last = sequences.put(command.sessionId(), command.correlationId());
+                Violation.check(null == last || last < command.correlationId(),
                     "a subscriber gets each command of a session once", target, index);
             }
             else
             {
-                Violation.check(others.add(record.sequence()), "a subscriber gets each command once", target, index);
-            }
-        }
-
-        /** Nothing was applied between the last command and an index. */
-        private void checkPassed(final long index)
-        {
-            for (long passed = nextIndex; passed < index; passed++)
-            {
-                Violation.check(!world.workload().isApplied(passed),
-                    "a subscriber gets every applied command", target, passed);
+                Violation.check(
+                    others.add(command.correlationId()), "a subscriber gets each command once", target, index);
             }
         }
 
         @Override
-        public void onEnd(final StreamCode code, final long position)
+        public SnapshotLoader onSnapshot(final long wantedIndex, final long snapshotIndex)
         {
-            if (StreamCode.POSITION_GONE == code)
-            {
-                Violation.check(position > nextIndex, "a log that has a command sends it", target, nextIndex);
-                world.hit(FaultKind.TAP_BEHIND);
-                isSnapshotWanted = world.isHealed() || random.nextBoolean();
-            }
-            target = isSnapshotWanted ? target : otherTarget();
-        }
-    }
-
-    private final class State implements StreamReceiver.Handler
-    {
-        @Override
-        public void onData(final long position, final DirectBuffer buffer, final int offset, final int length)
-        {
-            Violation.check(position <= world.invariants().committedIndex(),
-                "a subscriber gets only a state that is committed", target, position);
+            Violation.check(snapshotIndex <= world.invariants().committedIndex(),
+                "a subscriber gets only a state that is committed", target, snapshotIndex);
+            world.hit(FaultKind.TAP_BEHIND);
+            isHalfLoaded = true;
+            loadedIndex = snapshotIndex;
+            return this;
         }
 
         @Override
-        public void onEnd(final StreamCode code, final long position)
+        public void onRecord(final DirectBuffer buffer, final int offset, final int length)
         {
-            isSnapshotWanted = false;
-            if (StreamCode.ENDED == code)
+            throwNowAndThen();
+        }
+
+        @Override
+        public void onEnd()
+        {
+            throwNowAndThen();
+            continueAt(loadedIndex + 1);
+        }
+
+        @Override
+        public void onOtherHistory(final Position position)
+        {
+            Violation.check(isForeign, "a position of this history is accepted", target, position.index());
+            throwNowAndThen();
+            isForeign = false;
+            continueAt(1);
+        }
+
+        private void continueAt(final long index)
+        {
+            if (index < nextIndex)
             {
-                nextIndex = Math.max(nextIndex, position + 1);
+                sequences.clear();
+                others.clear();
             }
-            else
+            isHalfLoaded = false;
+            nextIndex = index;
+        }
+
+        private void throwNowAndThen()
+        {
+            if (!world.isHealed() && 0 == random.nextInt(isHalfLoaded ? 8 : 50))
             {
-                target = otherTarget();
+                LangUtil.rethrowUnchecked(Subscriber.PLANNED);
             }
         }
     }
