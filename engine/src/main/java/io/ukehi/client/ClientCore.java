@@ -290,7 +290,9 @@ final class ClientCore implements ResponseHandler
         work += queries.doWork(nowNs, listeners);
         // Until all members have answered, the leader may be a stray member of another cluster.
         final boolean isLed = leader.isFound() && clusters.isSettled();
-        pushes.identity(isLed ? clusters.identityOf(leader.member()) : 0);
+        final long identity = isLed ? clusters.identityOf(leader.member()) : 0;
+        session.onIdentity(identity);
+        pushes.identity(identity);
         work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
         if (session.isOver(nowNs))
         {

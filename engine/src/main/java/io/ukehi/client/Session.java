@@ -38,7 +38,7 @@ final class Session
     private long id = NONE;
     /** Whether the cluster may have ended the session. */
     private boolean isInDoubt;
-    /** Whether the cluster has ended it, and has opened another one with the same client id. */
+    /** Whether the cluster has ended it, and has opened another one with the same client id; or is another one. */
     private boolean isReplaced;
     /** Whether the session was there when the client asked, and no command has come since. */
     private boolean isConfirmed;
@@ -48,6 +48,10 @@ final class Session
     private boolean isCommandWaiting;
     private long timeoutNs = TIMEOUT_DEFAULT_NS;
     private long polledNs;
+    /** When the client last had a leader. */
+    private long ledNs;
+    /** Of the cluster that has the session; 0 if it is not known. */
+    private long identity;
     private int windowLimit;
     private boolean isRefused;
     private boolean isStorageFull;
@@ -265,6 +269,7 @@ final class Session
      */
     int doWork(final long nowNs)
     {
+        ledNs = nowNs;
         if (!isOpen())
         {
             if (nowNs - openDueNs < 0)
@@ -288,9 +293,21 @@ final class Session
         return flush(nowNs);
     }
 
+    /** A restored cluster has no such session, or an earlier state of it. 0 means that the identity is not known. */
+    void onIdentity(final long ofLeader)
+    {
+        if (0 != ofLeader)
+        {
+            isReplaced |= NONE != id && 0 != identity && identity != ofLeader;
+            identity = ofLeader;
+        }
+    }
+
     /** A leader was found, or elected again. Commands of an earlier term may be lost. */
     void onTermOfLeader(final long nowNs)
     {
+        // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
+        isInDoubt |= NONE != id && 0 == window.size() && nowNs - ledNs >= timeoutNs / 2;
         window.rewind();
         openDueNs = nowNs;
         resendDueNs = nowNs;

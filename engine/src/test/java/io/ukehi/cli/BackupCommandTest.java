@@ -363,13 +363,15 @@ class BackupCommandTest
             }
         };
         try (LogSubscriber live = LogSubscriber.from(
-            new ClientContext().embeddedDriver(true).endpoints(endpoints(0)), 1))
+            new ClientContext().embeddedDriver(true).endpoints(endpoints(0)), 1);
+            UkehiClient client = connect(endpoints(0)))
         {
             await(() -> live.poll(model) >= 0 && !heard.isEmpty());
             CloseHelper.closeAll(nodes);
             assertEquals(0, run("restore", file, "--members", members(0), "--directory", root + "/new"), () -> printed);
             launchAll(members(0), root.resolve("new"));
-            assertEquals(0, run("put", "later", "value", "-e", endpoints(0), "--timeout", "30"), () -> printed);
+            await(() -> client.poll(null) >= 0 && client.leaderId() > 0 && client.term() > 1_000_000);
+            new KvClient(client).put("later", "value");
             await(() -> live.poll(model) >= 0 && heard.contains("later"));
             assertEquals(List.of("key", "other history", "later"), heard);
         }

@@ -123,4 +123,19 @@ class SilentClientTest extends FakeClusterTest
         silenceNs += leader.sessionTimeoutNs;
         assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
     }
+
+    @Test
+    void shouldAskAfterItWasCutOffThoughItWasPolled()
+    {
+        final long sessionId = client.sessionId();
+        for (int i = 0; i < 20; i++)
+        {
+            // The members do not run meanwhile.
+            silenceNs += TimeUnit.SECONDS.toNanos(1);
+            client.poll(ends);
+        }
+        leader.hasEndedSession = true;
+        assertEquals(buffer.capacity(), request());
+        assertNotEquals(sessionId, client.sessionId());
+    }
 }
