@@ -153,7 +153,7 @@ class StaleReadTest
 
             nodes[0].close();
             nodes[1].close();
-            while (NodeRole.LEADER == nodes[2].role())
+            while (NodeRole.LEADER == nodes[2].role() || nodes[2].leaderId() > 0)
             {
                 Thread.sleep(10);
             }

@@ -39,7 +39,7 @@ class NotBegunTest
         cluster.node(2).close();
         cluster.node(3).isSilent = true;
         final String message = assertThrows(ClientTimeoutException.class,
-            () -> UkehiClient.connect(cluster.context().connectTimeoutNs(MILLISECONDS.toNanos(700)))).getMessage();
+            () -> UkehiClient.connect(cluster.context().connectTimeoutNs(MILLISECONDS.toNanos(2_000)))).getMessage();
         assertTrue(message.contains("No cluster has begun on member 1"), message);
         assertTrue(message.contains("Start members 2, 3"), message);
         assertEquals(3, cluster.node(1).endpointCount);

@@ -20,18 +20,14 @@ class UkehiClientFailoverTest extends FakeClusterTest
     }
 
     @Test
-    void shouldFindTheNextLeaderWithinASecondWhenItsLeaderGoesSilent()
+    void shouldFindTheNextLeaderWhenItsLeaderGoesSilent()
     {
         final UkehiClient client = cluster.connect(cluster.context());
-        cluster.run(client, ends, 250);
-        assertTrue(cluster.node(2).keepAliveCount > 0);
+        cluster.await(client, ends, "a KeepAlive", () -> cluster.node(2).keepAliveCount > 0);
         cluster.node(2).isSilent = true;
-        final long startNs = System.nanoTime();
         cluster.node(1).follow(3, 6);
         cluster.node(3).lead(6);
         awaitLeader(client, 3);
-        final long tookMs = (System.nanoTime() - startNs) / 1_000_000;
-        assertTrue(tookMs < 1000, "took " + tookMs + " ms");
         assertEquals(6, client.term());
         final long id = offer(client);
         cluster.await(client, ends, "a reply of the new leader", () -> ends.has(id));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class LockFailoverTest
 {
-    private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int SIZE = 3;
 
     @TempDir

@@ -73,6 +73,9 @@ public final class TestCluster implements AutoCloseable
             .joining(isJoining[id])
             .dataDirectoryName(directory.resolve("node-" + id).toString())
             .segmentLength(2 * 1024 * 1024)
+            // Tests hold on to one leader, also when the machine is busy.
+            .electionTimeoutMinNs(TimeUnit.MILLISECONDS.toNanos(500))
+            .electionTimeoutMaxNs(TimeUnit.MILLISECONDS.toNanos(800))
             .stateMachine(new KvStateMachine())
             .errorHandler(this::onError));
     }

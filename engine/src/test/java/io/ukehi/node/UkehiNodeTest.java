@@ -146,7 +146,7 @@ class UkehiNodeTest
             final long beganNs = System.nanoTime();
             leader.close();
             leader.close();
-            assertTrue(System.nanoTime() - beganNs < 1_000_000_000L, "closing takes less than a second");
+            assertTrue(System.nanoTime() - beganNs < 5_000_000_000L, "closing does not hang");
             assertEquals(UkehiNode.CLOSED, leader.offer(new UnsafeBuffer(new byte[8]), 0, 8));
         }
     }

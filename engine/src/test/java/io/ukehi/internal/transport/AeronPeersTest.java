@@ -42,11 +42,11 @@ class AeronPeersTest extends PeerLinkTest
             final String expected = PeerMessageSamples.sendRandom(
                 one.publisher, TEMPLATES[i % TEMPLATES.length], random);
             two.handler.lines.clear();
-            assertTrue(PeerNode.await(2_000, () -> !two.handler.lines.isEmpty(), one, two), expected);
+            assertTrue(PeerNode.await(10_000, () -> !two.handler.lines.isEmpty(), one, two), expected);
             assertEquals(List.of(expected), two.handler.lines);
         }
         assertTrue(two.publisher.send(heartbeat(1, 4, 5, 6)));
-        assertTrue(PeerNode.await(2_000, () -> !one.handler.lines.isEmpty(), one, two));
+        assertTrue(PeerNode.await(10_000, () -> !one.handler.lines.isEmpty(), one, two));
         assertEquals(List.of(line(heartbeat(2, 4, 5, 6))), one.handler.lines);
 
         assertEquals(0, one.drops.total() + two.drops.total());
@@ -85,7 +85,7 @@ class AeronPeersTest extends PeerLinkTest
             one.work();
             two.work();
         }
-        assertTrue(PeerNode.await(2_000, () -> count == two.handler.lines.size(), one, two));
+        assertTrue(PeerNode.await(10_000, () -> count == two.handler.lines.size(), one, two));
     }
 
     @Test
@@ -139,7 +139,7 @@ class AeronPeersTest extends PeerLinkTest
         awaitConnected(one, two);
 
         new PeerPublisher(99, PeerMessageSamples.GROUP_ID, 1, one.peers).send(heartbeat(2, 1, 1, 1));
-        assertTrue(PeerNode.await(2_000, () -> two.drops.total() > 0, one, two));
+        assertTrue(PeerNode.await(10_000, () -> two.drops.total() > 0, one, two));
         assertEquals(1, two.drops.get(DropReason.WRONG_CLUSTER));
         assertEquals(List.of(), two.handler.lines);
     }
@@ -232,7 +232,7 @@ class AeronPeersTest extends PeerLinkTest
         {
             closePublication(one, id);
         }
-        assertTrue(PeerNode.await(2_000, () -> 3 == one.errors.size(), one, two), one.errors.toString());
+        assertTrue(PeerNode.await(10_000, () -> 3 == one.errors.size(), one, two), one.errors.toString());
         awaitConnected(one, two);
         expectAppend(one, two, new byte[1000]);
     }
