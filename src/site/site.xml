@@ -30,6 +30,7 @@
             <item name="Deployment" href="deploy.html"/>
             <item name="Monitoring" href="monitoring.html"/>
             <item name="Membership" href="membership.html"/>
+            <item name="Members far apart" href="far-apart.html"/>
             <item name="Backup" href="backup.html"/>
             <item name="Upgrade" href="upgrade.html"/>
             <item name="Damage" href="damage.html"/>
