@@ -251,7 +251,7 @@ final class MutantCatalogue
         add(48, "a node in doubt stands", "internal/consensus/Election",
             "            if (!doubt.mayStand())\n", "            if (false)\n");
         add(48, "a node in doubt vouches for what it has", "internal/consensus/Doubt",
-            "return isDoubtful() ? NOTHING : index;", "return index;");
+            "return isDoubtful() || !witnesses.isTermKnown() ? NOTHING : index;", "return index;");
         add(48, "a doubt is over with the first entry that is verified", "internal/consensus/Doubt",
             "index >= doubtfulTo && !state.membership", "index > 0 && !state.membership");
         add(48, "a doubt is over before what was sent is durable", "internal/consensus/Follower",
@@ -304,7 +304,8 @@ final class MutantCatalogue
         add(28, "a read by lease does not wait until all is applied", "internal/replica/PendingReads",
             "if (leaseIndex >= 0 && leaseIndex <= applier.appliedIndex())", "if (leaseIndex >= 0)");
         add(26, "the age of a state is counted from when it was confirmed", "internal/replica/PendingReads",
-            "onFresh(verdictSinceNs[slot]);", "onFresh(nowNs);");
+            "onFresh(verdictSinceNs[slot]);",
+            "onFresh(verdictSinceNs[slot] + raft.ageNs(verdictSinceNs[slot]));");
     }
 
     private static void leases()
