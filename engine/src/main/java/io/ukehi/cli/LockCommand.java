@@ -131,17 +131,20 @@ final class LockCommand implements Callable<Integer>
         throws InterruptedException
     {
         boolean isHeld = true;
+        // The last lease lasts at least until then, also if a renewal is refused.
+        long safeNs = System.nanoTime();
         while (isHeld && !stop.await(0))
         {
             if (processes.command().waitFor(POLL_MS, TimeUnit.MILLISECONDS))
             {
                 return true;
             }
-            isHeld = isRenewing && lease.isHeld(System.nanoTime() + graceNs);
+            final long untilNs = System.nanoTime() + graceNs;
+            isHeld = isRenewing && lease.isHeld(untilNs);
+            safeNs = isHeld ? untilNs : safeNs;
         }
-        // If somebody has broken the lock, there is no end of a lease to keep.
-        final boolean isBroken = LeaderLease.NO_TOKEN == lease.token();
-        processes.end(GRACE_MS, () -> !isBroken && !lease.isHeld(System.nanoTime()));
+        final long killNs = safeNs;
+        processes.end(GRACE_MS, () -> !lease.isHeld(System.nanoTime()) && System.nanoTime() - killNs >= 0);
         if (!isHeld)
         {
             System.err.println("ukehi: the lock \"" + name + "\" is lost, and the command was ended");

@@ -80,7 +80,8 @@ final class NodeCommand implements Callable<Integer>
             {
                 System.out.println(EventLine.of(EventLine.Level.WARN, "member " + context.memberId() +
                     " has little memory, and may end under load: give it at least 96 MiB for each group " +
-                    "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)"));
+                    "(-XX:MaxDirectMemorySize, or -Xmx where that is not set), and more if " +
+                    "ukehi.push.retention, ukehi.max.command.length or ukehi.command.queue.length is raised"));
             }
             final List<RoleReporter> reporters = nodes.stream().map(RoleReporter::new).toList();
             final Supervisor supervisor = new Supervisor(System.getenv(), Supervisor::send);

@@ -6,6 +6,8 @@ final class KvMemory
     private static final long MEBIBYTE = 1 << 20;
     /** Direct memory that is set aside at least, so that usual settings do not change the limit. */
     private static final long NODE_LENGTH = 64 * MEBIBYTE;
+    /** A store gets up to this much even if the node may need all memory, which it rarely does. */
+    private static final long MAX_UNCOVERED_LENGTH = 12 * MEBIBYTE;
 
     private KvMemory()
     {
@@ -21,7 +23,8 @@ final class KvMemory
      */
     static long capacity(final long share, final long nodeBytes)
     {
-        final long bytes = Math.max(share / 8, (share - Math.max(NODE_LENGTH, nodeBytes + KvArena.SLACK)) / 2);
+        final long least = Math.min(share / 8, MAX_UNCOVERED_LENGTH);
+        final long bytes = Math.max(least, (share - Math.max(NODE_LENGTH, nodeBytes + KvArena.SLACK)) / 2);
         return Math.max(1, bytes / MEBIBYTE) * MEBIBYTE;
     }
 

@@ -196,6 +196,7 @@ class KvMemoryTest
         assertEquals((KvMemory.direct() / MEBIBYTE - 64) / 2 * MEBIBYTE, usual);
         assertTrue(capacity(context().groups(4)) <= usual / 4);
         assertEquals(usual - 32 * MEBIBYTE, capacity(context().pushRetention(48 * MEBIBYTE)), MEBIBYTE);
+        assertEquals(12 * MEBIBYTE, capacity(context().groups(4).pushRetention(1 << 30)));
         assertEquals(LIMIT, capacity(context().groups(4).stateMachine(kv.store)));
     }
 

@@ -144,7 +144,8 @@ public final class Pushes
     {
         if (length < 0 || length > maxLength)
         {
-            throw new IllegalArgumentException("a message of " + length + " bytes is not within 0.." + maxLength);
+            throw new IllegalArgumentException("a message of " + length + " bytes is not within 0.." + maxLength +
+                ": set ukehi.max.reply.length high enough, and alike on all members");
         }
     }
 

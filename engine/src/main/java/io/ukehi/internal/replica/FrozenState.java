@@ -27,6 +27,7 @@ final class FrozenState
     /** Null if there are none. */
     private final SnapshotTask pushes;
     private int sessionsWritten;
+    private boolean isTaskOpen = true;
     /** Of the records that are being written. */
     private int kind = RecordWriter.SESSIONS;
 
@@ -65,6 +66,10 @@ final class FrozenState
             {
                 writer.end();
                 return true;
+            }
+            if (RecordWriter.STATE == kind)
+            {
+                closeTask();
             }
             kind = nextKind();
             writer.kind(kind);
@@ -124,11 +129,26 @@ final class FrozenState
         }
     }
 
+    /** Whether the state machine's task has not ended, so that commands may have to wait. */
+    boolean isTaskOpen()
+    {
+        return isTaskOpen;
+    }
+
+    private void closeTask()
+    {
+        if (isTaskOpen)
+        {
+            isTaskOpen = false;
+            applier.frozen(false);
+            task.close();
+        }
+    }
+
     /** Releases what is frozen. Once. */
     void close()
     {
-        applier.frozen(false);
-        task.close();
+        closeTask();
         if (null != timers)
         {
             timers.close();

@@ -63,6 +63,8 @@ final class ReplicaSnapshots
     private long turnNs;
     /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
     private boolean isUrgent;
+    /** Bytes up to the end of the state machine's records, rounded up to a slice; 0 before the first snapshot. */
+    private long taskLength;
 
     /** Sends and receives snapshots for the rules. */
     final SnapshotExchange exchange;
@@ -159,7 +161,7 @@ final class ReplicaSnapshots
     /** Last index that may be applied in this cycle, so that a snapshot is taken at the right index. */
     long applyTo(final long commitIndex)
     {
-        if (null != frozen && !applier.isAppliedDuringSnapshot())
+        if (null != frozen && frozen.isTaskOpen() && !applier.isAppliedDuringSnapshot())
         {
             return applier.appliedIndex();
         }
@@ -237,7 +239,7 @@ final class ReplicaSnapshots
     private boolean isSpared(final Raft raft, final long nowNs)
     {
         if (Role.LEADER != raft.role() || applier.isAppliedDuringSnapshot() ||
-            1 == raft.configuration().members().length || lastLength() <= SHORT_LENGTH)
+            1 == raft.configuration().members().length || isShort())
         {
             return false;
         }
@@ -248,6 +250,12 @@ final class ReplicaSnapshots
             hasHandedOver = raft.transferLeadership();
         }
         return !isOffered || raft.isTransferring() || !schedule.isRequested() && skipped.count() < 2 * SPARED;
+    }
+
+    /** Commands do not wait for the messages to clients, which are written last. */
+    private boolean isShort()
+    {
+        return (taskLength > 0 ? taskLength : lastLength() - applier.pushes().keptBytes()) <= SHORT_LENGTH;
     }
 
     /** Finds out whether the state machine has snapshots at all, before the leader hands over leadership for one. */
@@ -284,6 +292,7 @@ final class ReplicaSnapshots
         }
         turnNs = nowNs;
         isUrgent = false;
+        taskLength = 0;
         hasHandedOver = false;
         skipped.clear();
         if (applier.isAppliedDuringSnapshot())
@@ -322,9 +331,12 @@ final class ReplicaSnapshots
         {
             return 0;
         }
+        final boolean isTaskOpen = frozen.isTaskOpen();
         writer.beginSlice(slice);
         final boolean isWritten = frozen.doWork();
-        rate.use(slice - writer.budget());
+        final int written = slice - writer.budget();
+        taskLength += isTaskOpen ? written : 0;
+        rate.use(isTaskOpen && isUrgent ? 0 : written);
         if (isWritten)
         {
             output.finish(manifest::withContent);
@@ -337,7 +349,7 @@ final class ReplicaSnapshots
     private int sliceLength(final long nowNs)
     {
         isUrgent |= !applier.isAppliedDuringSnapshot();
-        if (isUrgent)
+        if (isUrgent && frozen.isTaskOpen())
         {
             return policy.sliceLength();
         }

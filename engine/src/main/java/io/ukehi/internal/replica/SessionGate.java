@@ -258,7 +258,7 @@ public final class SessionGate
         {
             return RaftLog.BACK_PRESSURED;
         }
-        if (sessions.memory().isFull() && !sessions.memory().isRelievedBy(session, firstUnanswered))
+        if (sessions.memory().isFull() && !passesFullMemory(session, firstUnanswered))
         {
             return SESSION_BUSY;
         }
@@ -269,6 +269,23 @@ public final class SessionGate
             pending.add(index, term, session.id(), sequence, length);
         }
         return index;
+    }
+
+    /** Commands pass one at a time for a while, so that renewals of locks outlast the sessions that fill the memory. */
+    private boolean passesFullMemory(final SessionState session, final long firstUnanswered)
+    {
+        final long excess = sessions.memory().keptBytes() - limits.keptRepliesBytes();
+        return 0 == pending.size() && excess < limits.keptRepliesBytes() / 8 ||
+            sessions.memory().isRelievedBy(session, firstUnanswered);
+    }
+
+    /**
+     * Whether a session must send a command or expire, because others need the memory of its replies. To close it at
+     * once would free locks whose holder still trusts them.
+     */
+    private boolean isHoarding(final SessionState session)
+    {
+        return !hasMemoryForSession() && sessions.memory().isRelievedBy(session, Long.MAX_VALUE);
     }
 
     /**
@@ -325,7 +342,7 @@ public final class SessionGate
         for (int i = 0; i < sessions.count(); i++)
         {
             final SessionState session = sessions.at(i);
-            final boolean isPresent = clients.isPresent(session.clientId());
+            final boolean isPresent = clients.isPresent(session.clientId()) && !isHoarding(session);
             isAnyAway |= !isPresent;
             if (isPresent && sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT)
             {

@@ -44,7 +44,8 @@ final class ReplyBuffer implements Reply
         if (capacity < 0 || capacity > buffer.capacity())
         {
             throw new IllegalArgumentException(
-                "a reply of " + capacity + " bytes is not within 0.." + buffer.capacity());
+                "a reply of " + capacity + " bytes is not within 0.." + buffer.capacity() +
+                ": set ukehi.max.reply.length high enough, and alike on all members");
         }
         requested = Math.max(requested, capacity);
         return buffer;

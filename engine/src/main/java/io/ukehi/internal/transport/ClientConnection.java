@@ -156,12 +156,12 @@ final class ClientConnection
             at += ClientMessageEncoder.REPLY_HEAD_LENGTH;
         }
         encoder.putReply(queue.buffer(), at, correlationId, code, index, token, payload, offset, length);
-        if (recordLength > egress.maxPayloadLength())
+        if (recordLength > egress.maxPayloadLength() || queue.isOverdrawn())
         {
             // Nothing can join it, and other clients may need the memory in this cycle.
             sendQueued(encoder);
         }
-        return true;
+        return !queue.isOverdrawn();
     }
 
     private void closeReply(final ClientMessageEncoder encoder)

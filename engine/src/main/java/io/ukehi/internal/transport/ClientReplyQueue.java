@@ -110,7 +110,7 @@ final class ClientReplyQueue
         final int secondLength)
     {
         Invariant.check(NONE == open, "a message that grows is closed before another follows", open);
-        final int at = claim(firstLength + secondLength);
+        final int at = claim(firstLength + secondLength, false);
         if (NONE == at)
         {
             return false;
@@ -121,7 +121,7 @@ final class ClientReplyQueue
     }
 
     /** Reserves room for a message. Returns its offset, or {@link #NONE}. */
-    private int claim(final int length)
+    private int claim(final int length, final boolean mayOverdraw)
     {
         final int required = recordLength(length);
         if (!isWrapped && required > capacity - tail && required <= head)
@@ -130,7 +130,7 @@ final class ClientReplyQueue
             tail = 0;
             isWrapped = true;
         }
-        if (required > room() && !grow(required))
+        if (required > room() && !grow(required, mayOverdraw))
         {
             return NONE;
         }
@@ -150,12 +150,12 @@ final class ClientReplyQueue
      * Enlarges the buffer for more bytes after the newest record. Returns false and changes nothing if the limit
      * forbids it.
      */
-    private boolean grow(final int required)
+    private boolean grow(final int required, final boolean mayOverdraw)
     {
         final int oldLength = (isWrapped ? end : tail) - head;
         final int length = oldLength + (isWrapped ? tail : 0);
         final int growth = (int)Math.min(maxCapacity, Math.max(2L * capacity, length + required)) - capacity;
-        if (0 == growth || required > maxCapacity - length || growth > budget.limit - budget.used)
+        if (0 == growth || required > maxCapacity - length || !mayOverdraw && growth > budget.limit - budget.used)
         {
             return false;
         }
@@ -183,7 +183,7 @@ final class ClientReplyQueue
     int begin(final int length)
     {
         Invariant.check(NONE == open, "one message grows at a time", open);
-        final int at = claim(length);
+        final int at = claim(length, isEmpty());
         open = NONE == at ? NONE : at - LENGTH_FIELD;
         openLength = length;
         return at;
@@ -200,7 +200,7 @@ final class ClientReplyQueue
             return NONE;
         }
         final int messageLength = openLength + length;
-        if (messageLength > maxMessageLength || length > room() && !grow(length))
+        if (messageLength > maxMessageLength || length > room() && !grow(length, false))
         {
             return NONE;
         }
@@ -208,6 +208,15 @@ final class ClientReplyQueue
         final int at = tail;
         tail += length;
         return at;
+    }
+
+    /**
+     * An empty queue may begin a message beyond the budget, so that slow clients do not harm one that reads. The caller
+     * then sends it at once, or clears the queue.
+     */
+    boolean isOverdrawn()
+    {
+        return budget.used > budget.limit;
     }
 
     boolean isOpen()

@@ -134,4 +134,20 @@ class LeaderSnapshotTest extends ReplicaHarness
         assertEquals(25, replica.appliedIndex());
         assertTrue(replica.snapshotTakenBytes() > 0);
     }
+
+    @Test
+    void shouldNeitherCountNorWaitForMessagesToClients()
+    {
+        lead(40, 10, 0);
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[1000]);
+        for (int i = 0; i < 5000; i++)
+        {
+            replica.pushes().publish(1, 1, message, 0, message.capacity());
+        }
+        runTo(25);
+        assertEquals(List.of(10L, 20L), taken);
+        isHelperRunning = false;
+        runTo(35);
+        assertEquals(35, replica.appliedIndex());
+    }
 }

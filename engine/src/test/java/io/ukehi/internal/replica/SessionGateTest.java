@@ -418,16 +418,20 @@ class SessionGateTest
         final long[] sessions = openWithMemory(20, 1_000_000);
         for (int i = 0; i < sessions.length; i++)
         {
-            assertEquals(i >= 10, SessionGate.SESSION_BUSY == propose(ALICE + i, sessions[i], 1, 1, 8));
+            assertEquals(i >= 12, SessionGate.SESSION_BUSY == propose(ALICE + i, sessions[i], 1, 1, 8));
             cycle();
         }
         assertEquals(SessionGate.SESSION_LIMIT, replica.gate().open(1));
 
         replyLength = Long.BYTES;
         assertTrue(propose(sessions[0], 2) > 0, "it confirms a long reply");
-        replica.gate().close(BOB);
         cycle();
         assertTrue(propose(ALICE + 19, sessions[19], 1, 1, 8) > 0);
+        pass(TIMEOUT / MS / 2);
+        assertEquals(20, replica.sessions().count(), "no session ends before its timeout");
+        pass(TIMEOUT / MS);
+        assertTrue(told.contains("expired " + BOB), "it is connected, but keeps a long reply");
+        assertTrue(propose(ALICE + 19, sessions[19], 2, 2, 8) > 0);
         assertTrue(replica.gate().open(1) > 0);
     }
 

@@ -185,5 +185,10 @@ class ClientReplyQueueTest
             unread += offer(message, 0) ? 1 : 0;
         }
         assertEquals(2, unread);
+
+        assertTrue(queue.begin(message.length) >= 0 && queue.isOverdrawn(), "a client that reads is still served");
+        queue.closeOpen();
+        take();
+        assertFalse(queue.isOverdrawn());
     }
 }
