@@ -139,9 +139,10 @@ public final class Raft implements PeerHandler
 
     private void askWitnesses()
     {
-        if (!witnesses.isTermKnown() && witnesses.term() > state.term())
+        final boolean isStanding = Role.PRE_CANDIDATE == state.role() || Role.CANDIDATE == state.role();
+        if (witnesses.term() > state.term() || (isStanding && !witnesses.isOwnLogComplete()))
         {
-            election.follow(witnesses.term(), RaftListener.NO_LEADER);
+            election.follow(Math.max(witnesses.term(), state.term()), RaftListener.NO_LEADER);
         }
         witnesses.doWork();
         if (!witnesses.isTermKnown() && !reads.isAsking())

@@ -15,11 +15,14 @@ final class RoundTrips
     private static final int SAMPLES = 4;
     /** A longer sample comes from a message that has waited somewhere. */
     private static final long MAX_NS = 1_000_000_000L;
+    /** A voter that has been silent for longer takes no part in elections. */
+    private static final long MAX_AGE_NS = 5 * MAX_NS;
 
     private static final class Peer
     {
         final long[] samplesNs = new long[SAMPLES];
         long count;
+        long sampledNs;
         long roundTripNs;
         /** The peer's clock when it sent its last introduction, less this node's clock when that arrived. */
         long offsetNs;
@@ -83,6 +86,7 @@ final class RoundTrips
             Arrays.fill(peer.samplesNs, sampleNs);
         }
         peer.samplesNs[(int)(peer.count++ % SAMPLES)] = sampleNs;
+        peer.sampledNs = nowNs;
         peer.roundTripNs = sampleNs;
         for (final long otherNs : peer.samplesNs)
         {
@@ -91,7 +95,10 @@ final class RoundTrips
         ofVotersNs = 0;
         for (int i = 0; i < membership.peerCount(); i++)
         {
-            ofVotersNs = Math.clamp(membership.isVoter(i) ? ofNs(membership.peer(i)) : 0, ofVotersNs, maxOfVotersNs);
+            // The first sample comes from a start, when everything is slow.
+            final Peer other = membership.isVoter(i) ? peers.get(membership.peer(i)) : null;
+            final boolean isCounted = null != other && other.count > 1 && nowNs - other.sampledNs < MAX_AGE_NS;
+            ofVotersNs = Math.clamp(isCounted ? other.roundTripNs : 0, ofVotersNs, maxOfVotersNs);
         }
         return true;
     }

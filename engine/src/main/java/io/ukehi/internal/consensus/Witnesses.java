@@ -19,9 +19,9 @@ import org.agrona.collections.Int2ObjectHashMap;
  *   <li>The wait ends when its own durable log is such a log.</li>
  * </ol>
  * If a witness is silent, no rule can tell an older copy from a member that was only restarted. A cluster must survive
- * the loss of a minority, so the node then does without it: at once if the rest of a majority has been running
- * since the directory last heard it, otherwise after a timeout. It never does so if witnesses are <b>required</b>: by a
- * setting, or because the directory is known to be a copy, or is new in a cluster that has begun.
+ * the loss of a minority, so the node then does without it: at once if the rest of a majority has been running since
+ * the directory last heard it, otherwise after a timeout, which ends the whole wait. It never does so if witnesses are
+ * <b>required</b>: by a setting, or because the directory is known to be a copy, or is new in a cluster that has begun.
  */
 final class Witnesses
 {
@@ -31,6 +31,7 @@ final class Witnesses
     /** What a member has said since it knows this node's present life. */
     private static final class Answer
     {
+        /** Of its first sure answer. No earlier life of this node had a part in its later terms. */
         long term;
         /** Whether it has answered without doubt of its own. Only then its last entry counts. */
         boolean isSure;
@@ -104,19 +105,30 @@ final class Witnesses
     /** Whether a log that ends with this entry has everything that this node may have helped to commit. */
     boolean isComplete(final long lastTerm, final long lastIndex)
     {
+        return isComplete(lastTerm, lastIndex, !isRequired);
+    }
+
+    private boolean isComplete(final long lastTerm, final long lastIndex, final boolean isSilenceExcused)
+    {
         boolean isComplete = isTermKnown;
         for (int i = 0; isWaiting && i < state.membership.peerCount(); i++)
         {
             final Answer answer = answerOf(i);
             isComplete &= null == answer || answer.isCoveredBy(lastTerm, lastIndex) ||
-                (!isRequired && state.nowNs() - answer.heardNs > 2 * state.config.introductionIntervalNs);
+                (isSilenceExcused &&
+                state.listening.timeNs() - answer.heardNs > 2 * state.config.introductionIntervalNs);
         }
         return isComplete;
     }
 
     boolean isOwnLogComplete()
     {
-        return !isWaiting || isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex());
+        return !isWaiting || isOwnLogComplete(!isRequired);
+    }
+
+    private boolean isOwnLogComplete(final boolean isSilenceExcused)
+    {
+        return isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex(), isSilenceExcused);
     }
 
     /**
@@ -127,8 +139,8 @@ final class Witnesses
     void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
     {
         final Answer answer = answers.computeIfAbsent(fromId, id -> new Answer());
-        answer.term = Math.max(answer.term, said.term);
-        answer.heardNs = state.nowNs();
+        answer.term = answer.isSure ? answer.term : Math.max(answer.term, said.term);
+        answer.heardNs = state.listening.timeNs();
         answer.hasKeptRunning = hasKeptRunning;
         // Each answer has what was committed before this node's start, so the shortest one is enough.
         if (!said.isDoubtful && !(answer.isSure && answer.isCoveredBy(said.lastTerm, said.lastIndex)))
@@ -167,13 +179,13 @@ final class Witnesses
         {
             CoverageMark.TERM_WITNESSED.hit();
             isTermKnown = true;
-            if (HardStateStore.NO_VOTE == state.votedFor() && state.term() > 0 && state.term() == term())
-            {
-                // This uses up the vote of the term, which an earlier life may have given.
-                state.vote(state.nodeId);
-            }
         }
-        if (isTimedOut || Role.LEADER == state.role() || (isWitnessed && isOwnLogComplete()))
+        if (isTermKnown && HardStateStore.NO_VOTE == state.votedFor() && state.term() > 0 && state.term() == term())
+        {
+            // This uses up the vote of the term, which an earlier life may have given.
+            state.vote(state.nodeId);
+        }
+        if (isTimedOut || Role.LEADER == state.role() || (isWitnessed && isOwnLogComplete(false)))
         {
             state.memory.isCopy(false);
             isWaiting = false;

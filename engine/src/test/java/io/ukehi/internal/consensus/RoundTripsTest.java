@@ -28,6 +28,8 @@ class RoundTripsTest
     @Test
     void shouldFollowALongerDistanceButNotAPause()
     {
+        sample(FAR_NS);
+        assertEquals(SoloRaft.TIMEOUT_MAX_NS, solo.raft.longestTimeoutNs());
         sample(MS);
         for (int i = 0; i < 4; i++)
         {
@@ -51,6 +53,7 @@ class RoundTripsTest
     @Test
     void shouldWaitForTheReadIndexOfAFarLeader()
     {
+        sample(FAR_NS);
         sample(FAR_NS);
         solo.raft.step(Messages.heartbeat(2, 1, 1, 0));
         final long ticket = solo.raft.askReadIndex();

@@ -71,11 +71,17 @@ class WitnessesTest
     {
         start(false);
         hear(2, answerOf(2, 1, 1, 2));
-        hear(3, answerOf(3, 2, 1, 50));
+        hear(3, answerOf(3, 2, 2, 50));
+        assertEquals(2, solo.raft.term());
         assertFalse(wouldVote(2));
 
         solo.pass(2_001 * MS);
         assertTrue(wouldVote(2));
+
+        solo.timeOut();
+        hear(3, answerOf(3, 2, 2, 50));
+        assertEquals(Role.FOLLOWER, solo.raft.role());
+        assertFalse(wouldVote(2));
     }
 
     @Test
