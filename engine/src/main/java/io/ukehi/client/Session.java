@@ -48,6 +48,8 @@ final class Session
     private boolean isCommandWaiting;
     private long timeoutNs = TIMEOUT_DEFAULT_NS;
     private long polledNs;
+    /** Since when the session is open and the client is polled without a silence. */
+    private long readyNs;
     /** When the client last had a leader. */
     private long ledNs;
     /** Of the cluster that has the session; 0 if it is not known. */
@@ -97,23 +99,30 @@ final class Session
         if (0 == window.size())
         {
             final long nowNs = clock.nanoTime();
-            if (nowNs - polledNs >= timeoutNs - timeoutNs / 10)
+            if (noticeSilence(nowNs) && isOpen() && !isConfirmed)
             {
-                polledNs = nowNs;
-                isOutdated = true;
-                if (isOpen() && !isConfirmed)
-                {
-                    askAgain(nowNs);
-                }
+                askAgain(nowNs);
             }
         }
+    }
+
+    private boolean noticeSilence(final long nowNs)
+    {
+        if (nowNs - polledNs < timeoutNs - timeoutNs / 10)
+        {
+            return false;
+        }
+        polledNs = nowNs;
+        readyNs = nowNs;
+        isOutdated = true;
+        return true;
     }
 
     /** To be called before a command is offered. Only its first offer asks again, for the same reason. */
     void beforeOffer()
     {
         checkSilence();
-        if (isOutdated && !isCommandWaiting)
+        if (isOutdated && !isCommandWaiting && 0 == window.size())
         {
             askAgain(clock.nanoTime());
         }
@@ -177,7 +186,12 @@ final class Session
      */
     boolean isOver(final long nowNs)
     {
+        // A command was under way during the silence, or a listener took so long.
+        noticeSilence(nowNs);
         polledNs = nowNs;
+        readyNs = isOpen() ? readyNs : nowNs;
+        // A command that could have been offered for so long was given up.
+        isCommandWaiting &= nowNs - readyNs < timeoutNs;
         return isReplaced || window.isExpired(nowNs, messageTimeoutNs);
     }
 

@@ -373,13 +373,17 @@ public final class KvClient
             throw new IllegalArgumentException(
                 "a watch needs a key of 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes: " + key.length);
         }
+        if (0 == from.index() && from.number() > 0)
+        {
+            throw new IllegalArgumentException(from + " is the position of a topic, not that of a watch");
+        }
         request(KvCodec.encodeWatch(command, 0));
         if (KvStatus.MALFORMED == reply.status())
         {
             throw new KvException(KvStatus.MALFORMED, "not all members of the cluster know watches: upgrade them");
         }
         checkStatus(KvStatus.OK, KvStatus.OK);
-        final Position first = 0 == from.index() ? Position.ofIndex(reply.version() + 1) : from;
+        final Position first = 0 == from.index() ? new Position(from.history(), reply.version() + 1, 0) : from;
         return new KvWatch(client::subscribe, key, isPrefix, first, listener);
     }
 

@@ -7,7 +7,7 @@ public final class OtherHistoryException extends RuntimeException
 
     public OtherHistoryException(final Position position)
     {
-        super("position " + position + " is not in this cluster's history: the cluster was restored from a backup, " +
+        super("position " + position + " is not in this cluster's history: the cluster was restored or recovered, " +
             "or is another one. Discard what was read before, and begin with the present state");
     }
 }

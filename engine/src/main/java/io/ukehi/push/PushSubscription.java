@@ -11,7 +11,7 @@ public interface PushSubscription extends AutoCloseable
 
     /**
      * From where on a later subscription to the topic continues. In a listener it is behind the present message. Unlike
-     * {@link #nextNumber()} it names its history.
+     * {@link #nextNumber()} it names its history. While that is 0, it too means whatever comes next.
      */
     default Position position()
     {

@@ -1,7 +1,5 @@
 package io.ukehi.tap;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
@@ -52,7 +50,8 @@ final class LogReceiver
     private long nextIndex;
     /** Whether the listener has given up its state for a snapshot. Then commands are of no use until it has one. */
     private boolean isSnapshotDue;
-    private boolean isInCommand;
+    /** Index behind the command or snapshot that the listener is about to complete; otherwise 0. */
+    private long behindCall;
     /** Lowest index that members without the wanted commands have named; 0 if none has. */
     private long firstIndex;
     /** Receives the state of a snapshot; null if none is being loaded. */
@@ -108,7 +107,8 @@ final class LogReceiver
 
     Position position()
     {
-        return new Position(history, isInCommand ? records.index() + 1 : nextIndex, isSnapshotDue ? 1 : 0);
+        return behindCall > 0 ?
+            new Position(history, behindCall, 0) : new Position(history, nextIndex, isSnapshotDue ? 1 : 0);
     }
 
     /** A member is connected, or has learned the identity of its cluster. That is 0 only if the history is 0 too. */
@@ -191,6 +191,7 @@ final class LogReceiver
     private void fail(final Throwable thrown)
     {
         failure = thrown;
+        behindCall = 0;
         loader = null;
         log.end();
         snapshot.end();
@@ -211,7 +212,7 @@ final class LogReceiver
                 }
                 // A subscriber that began with the next command must get this one again if the listener throws.
                 nextIndex = records.index();
-                isInCommand = true;
+                behindCall = nextIndex + 1;
                 try
                 {
                     listener.onCommand(records, buffer, records.commandOffset(), records.commandLength());
@@ -221,10 +222,7 @@ final class LogReceiver
                     fail(ex);
                     return;
                 }
-                finally
-                {
-                    isInCommand = false;
-                }
+                behindCall = 0;
                 nextIndex = records.index() + 1;
                 records.count++;
             }
@@ -324,7 +322,9 @@ final class LogReceiver
             {
                 if (begin(position))
                 {
+                    behindCall = position + 1;
                     loader.onEnd();
+                    behindCall = 0;
                     loader = null;
                     isSnapshotDue = false;
                     nextIndex = position + 1;

@@ -73,6 +73,10 @@ public final class LogSubscriber implements AutoCloseable
     /** As {@link #from(ClientContext, long)}, from the {@link #position()} of an earlier subscriber on. */
     public static LogSubscriber from(final ClientContext ctx, final Position from)
     {
+        if (from.number() > 1)
+        {
+            throw new IllegalArgumentException(from + " is the position of a watch or a topic, not one of the log");
+        }
         ctx.conclude();
         try
         {

@@ -24,6 +24,7 @@ import io.ukehi.internal.client.ResponseHandler;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -41,6 +42,8 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
 
     /** Factor for the time after which a member without a leader is left. It may be cut off, or no longer a member. */
     private static final int LEADERLESS_PATIENCE = 5;
+
+    private static final long STRAY_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** First version of the messages that has subscriptions. */
     private static final int SUBSCRIBE_SINCE = 3;
@@ -61,8 +64,10 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
     private long leaderlessNs;
     /** Members tried since data was received. */
     private int triedCount;
-    /** Members left since one has named the subscriber's history. */
-    private int strangerCount;
+    /** What each member has named last. */
+    private final long[] identities;
+    /** When the subscriber was opened, or last connected to a member with a leader. */
+    private long servedNs;
     private boolean isClosed;
 
     MemberLink(final ClientContext ctx, final LogReceiver owner)
@@ -77,6 +82,8 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         sinceNs = clock.nanoTime();
         transport = new ClientTransport(settingsOf(ctx), adapter, sinceNs);
         answers = new String[transport.memberCount()];
+        identities = new long[transport.memberCount()];
+        servedNs = sinceNs;
         Arrays.fill(answers, "not asked yet");
         member = (int)(clientId % transport.memberCount());
     }
@@ -138,6 +145,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         }
         int workCount = transport.poll();
         final long nowNs = clock.nanoTime();
+        servedNs = isConnected && isLeaderKnown ? nowNs : servedNs;
         if (transport.renew(!isConnected, nowNs))
         {
             disconnect(nowNs);
@@ -191,7 +199,6 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         }
         member = (member + 1) % transport.memberCount();
         triedCount++;
-        strangerCount++;
         disconnect(nowNs);
     }
 
@@ -227,7 +234,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         {
             return;
         }
-        strangerCount = isOfHistory(reply.identity()) ? 0 : strangerCount;
+        identities[member] = reply.identity();
         final String refusal = refusalOf(reply);
         if (null != refusal)
         {
@@ -252,6 +259,17 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         return 0 == owner.history() || identity == owner.history();
     }
 
+    /**
+     * Whether another cluster has replaced the subscriber's. A minority of the list may have strayed, while the others
+     * restart. It counts only after a long time, because a restored cluster may also have fewer members.
+     */
+    private boolean isSuccessor(final ConnectReplyDecoder reply)
+    {
+        final long count = Arrays.stream(identities).filter(identity -> identity == reply.identity()).count();
+        return 0 != reply.identity() && reply.leaderId() > 0 &&
+            (2 * count > identities.length || isLastToTry() && clock.nanoTime() - servedNs > STRAY_NS);
+    }
+
     /** Why a member is passed over; null if it is not. */
     private String refusalOf(final ConnectReplyDecoder reply)
     {
@@ -259,9 +277,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link, AutoCloseab
         {
             return "runs a version without subscriptions";
         }
-        // One member may have strayed. The history is another one only if no member has the subscriber's any more.
-        if (!isOfHistory(reply.identity()) &&
-            (0 == reply.identity() || reply.leaderId() <= 0 || strangerCount < 2 * (transport.memberCount() - 1)))
+        if (!isOfHistory(reply.identity()) && !isSuccessor(reply))
         {
             return 0 == reply.identity() ? "belongs to no cluster yet" : "belongs to another cluster";
         }

@@ -2,6 +2,7 @@ package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
@@ -173,6 +174,8 @@ class StoreCommandsTest
         final String position = printed().split("\t")[0];
         assertEquals(0, run("watch", "--positions", "--from", position, "--count=1", "--output=json", "watched-1"));
         assertTrue(printed().matches("\\{\"position\":\"[0-9a-f:]+\",\"revision.*\"delete\".*\n"), printed());
+        assertNotEquals(0, run("tail", "--from", position));
+        assertTrue(complaint().contains("position of a watch"), complaint());
         assertEquals(0, run("watch", "--output", "json", "--from", Long.toString(from), "--count", "1", "other"));
         assertTrue(printed().matches(
             "\\{\"revision\":[0-9]+,\"operation\":\"put\",\"key\":\"other\",\"value\":\"c\"}\n"), printed());

@@ -138,4 +138,14 @@ class SilentClientTest extends FakeClusterTest
         assertEquals(buffer.capacity(), request());
         assertNotEquals(sessionId, client.sessionId());
     }
+
+    @Test
+    void shouldAskAfterASilenceWithACommandUnderWay()
+    {
+        assertTrue(offer(client) > 0);
+        client.flush();
+        silenceNs += TimeUnit.SECONDS.toNanos(15);
+        cluster.await(client, ends, "the reply", () -> 1 == ends.size());
+        assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
+    }
 }

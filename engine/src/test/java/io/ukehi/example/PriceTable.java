@@ -28,7 +28,7 @@ public class PriceTable implements KvWatchListener
         try (Statement statement = connection.createStatement())
         {
             statement.execute("CREATE TABLE IF NOT EXISTS price (item VARCHAR PRIMARY KEY, cents BIGINT NOT NULL)");
-            statement.execute("CREATE TABLE IF NOT EXISTS progress (id INT PRIMARY KEY, stored VARCHAR NOT NULL)");
+            statement.execute("CREATE TABLE IF NOT EXISTS watched (id INT PRIMARY KEY, stored VARCHAR NOT NULL)");
         }
         connection.commit();
     }
@@ -50,7 +50,7 @@ public class PriceTable implements KvWatchListener
                         {
                             // One transaction has the changes and how far they go, so none is lost or comes twice.
                             stored = watch.position();
-                            update("MERGE INTO progress KEY (id) VALUES (1, ?)", stored.toString());
+                            update("MERGE INTO watched KEY (id) VALUES (1, ?)", stored.toString());
                             connection.commit();
                         }
                         client.idleStrategy().idle(client.poll(null));
@@ -73,7 +73,7 @@ public class PriceTable implements KvWatchListener
     private Position storedPosition() throws SQLException
     {
         try (Statement statement = connection.createStatement();
-            ResultSet progress = statement.executeQuery("SELECT stored FROM progress"))
+            ResultSet progress = statement.executeQuery("SELECT stored FROM watched"))
         {
             return progress.next() ? Position.parse(progress.getString(1)) : null;
         }

@@ -5,6 +5,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.push.PushListener;
+import io.ukehi.push.PushSubscription;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
@@ -15,7 +16,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Places random orders, hears what the market says, and counts all orders that anybody has placed. For one thread. */
+/** Places random orders, hears what the market says, and counts all orders that anybody places. For one thread. */
 public final class Trader implements PushListener, LogListener, AutoCloseable
 {
     private static final String ENDPOINTS = "1=localhost:9111,2=localhost:9112,3=localhost:9113";
@@ -36,8 +37,12 @@ public final class Trader implements PushListener, LogListener, AutoCloseable
     Trader(final String endpoints)
     {
         client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints));
-        client.subscribe(OrderBook.MARKET, 1, this);
-        log = LogSubscriber.from(new ClientContext().embeddedDriver(true).endpoints(endpoints), 1);
+        final PushSubscription market = client.subscribe(OrderBook.MARKET, 0, this);
+        log = LogSubscriber.from(new ClientContext().embeddedDriver(true).endpoints(endpoints), client.sessionId());
+        while (0 == market.nextNumber())
+        {
+            poll();
+        }
     }
 
     private boolean place(final long side, final long price, final long quantity, final long lifetimeNs)

@@ -360,6 +360,7 @@ final class Taps
         {
             throwNowAndThen();
             continueAt(loadedIndex + 1);
+            passTo(link.position().index());
         }
 
         @Override

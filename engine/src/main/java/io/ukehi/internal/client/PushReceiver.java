@@ -45,6 +45,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private final boolean isOfSession;
     private final long intervalNs;
     private final PushRecordDecoder record = new PushRecordDecoder();
+    /** A leader of an earlier version may send messages from before the index that was asked for. */
+    private final long firstIndex;
     /** The parts of {@link #position()}. The index stays 0 in a subscription that began with a plain number. */
     private long history;
     private long nextIndex;
@@ -90,6 +92,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         nextIndex = from.index();
         next = from.number();
         sinceIndex = 0 == next ? nextIndex : 0;
+        firstIndex = sinceIndex;
         receiver = new StreamReceiver(SourceKind.PUSH, (long)ordinal << Integer.SIZE, WINDOW_LENGTH, intervalNs, this);
         source = new UnsafeBuffer(new byte[HEAD_LENGTH + filter.length]);
         source.putInt(Integer.BYTES, filterOffset, LITTLE_ENDIAN);
@@ -180,10 +183,11 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             {
                 passTo(record.index());
             }
-            else if (record.number() >= next)
+            else if (record.number() >= next && record.index() >= firstIndex)
             {
-                // Only the record behind a message shows that its entry has sent no more.
-                final boolean isLastOfEntry = end - at >= PushRecordDecoder.BLOCK_LENGTH &&
+                // Only the record behind a message shows that its entry has sent no more. A leader without
+                // records of progress seldom cuts a piece within an entry, and the number is exact even then.
+                final boolean isLastOfEntry = end - at < PushRecordDecoder.BLOCK_LENGTH ||
                     buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
                 passTo(isLastOfEntry ? record.index() + 1 : record.index());
                 next = record.number() + 1;

@@ -20,6 +20,9 @@ public final class StreamReceiver
     /** Shortest useful window: the longest data of a message. */
     public static final int MIN_WINDOW_LENGTH = 16 * 1024;
 
+    /** A member takes a subscription for abandoned if it is not repeated. */
+    private static final long MAX_INTERVAL_NS = 1_000_000_000L;
+
     /** Position in a Subscribe that only grants credit. */
     private static final long SAME_POSITION = -1;
     private static final long NO_MORE = -1;
@@ -90,7 +93,7 @@ public final class StreamReceiver
         this.source = source;
         this.id = firstId - 1;
         this.windowLength = windowLength;
-        this.intervalNs = intervalNs;
+        this.intervalNs = Math.min(intervalNs, MAX_INTERVAL_NS);
         this.handler = handler;
     }
 

@@ -377,8 +377,7 @@ class PushStreamTest extends PushHarness implements StreamSink
         first[0] = client.toTopic(true, TOPIC, entry, 0, new byte[0],
             (number, index, buffer, offset, length) -> positions.add(first[0].position()));
         exchangeAll();
-        assertEquals(
-            List.of(entry, entry, isOlder ? entry : entry + 1), positions.stream().map(Position::index).toList());
+        assertEquals(List.of(entry, entry, entry + 1), positions.stream().map(Position::index).toList());
         client.toTopic(TOPIC, positions.getFirst(), 0, new byte[0], listener);
         exchangeAll();
         assertEquals(List.of("2b", "3c"), heard);
