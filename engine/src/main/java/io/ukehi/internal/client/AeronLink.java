@@ -119,8 +119,8 @@ public final class AeronLink implements AutoCloseable
 
     private MediaDriver launchDriver()
     {
-        final String obstacle =
-            null == ctx.aeronDirectoryName() ? null : NamedDirectory.obstacle(ctx.aeronDirectoryName());
+        final String obstacle = null == ctx.aeronDirectoryName() ?
+            null : NamedDirectory.obstacle(ctx.aeronDirectoryName(), LockSupport::parkNanos);
         if (null != obstacle)
         {
             throw new IllegalStateException(obstacle + ". This client starts its own driver: remove " +

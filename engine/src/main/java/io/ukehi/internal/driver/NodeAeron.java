@@ -130,7 +130,7 @@ public final class NodeAeron implements PeerLink, AutoCloseable
         directoryName = null == shared ? directoryName : shared.directoryName();
         try
         {
-            aeron = Aeron.connect(NodeDriver.clientContext(settings, directoryName)
+            aeron = Aeron.connect(NodeDriver.clientContext(settings, directoryName, threads)
                 .driverAgentInvoker(driverInvoker)
                 .useConductorAgentInvoker(true)
                 .clientLock(NoOpLock.INSTANCE)
@@ -265,7 +265,7 @@ public final class NodeAeron implements PeerLink, AutoCloseable
      */
     public int doWork(final long nowNs)
     {
-        if (null != threads.failure())
+        if (null != threads.failure() || null != shared && threads.hasEnded())
         {
             throw new NetworkException("the media driver has failed. Check that there is room in " + directoryName +
                 ", and start the member again: " + threads.failure(), threads.failure());

@@ -19,6 +19,7 @@ import org.agrona.concurrent.SystemEpochClock;
 /** The media driver of a node: its own, or the one in its settings. */
 final class NodeDriver
 {
+    private static final long ANSWER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long EXTERNAL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long EXTERNAL_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -54,7 +55,8 @@ final class NodeDriver
             awaitExternal(directoryName, clock);
             return null;
         }
-        final String obstacle = settings.isDirectoryOwn() ? null : NamedDirectory.obstacle(directoryName);
+        final String obstacle = settings.isDirectoryOwn() ?
+            null : NamedDirectory.obstacle(directoryName, LockSupport::parkNanos);
         if (null != obstacle)
         {
             throw new NetworkException(
@@ -73,13 +75,12 @@ final class NodeDriver
     }
 
     /** Settings of an Aeron client for this driver. */
-    static Aeron.Context clientContext(final DriverSettings settings, final String directoryName)
+    static Aeron.Context clientContext(
+        final DriverSettings settings, final String directoryName, final DriverThreads threads)
     {
         final Aeron.Context client = new Aeron.Context().aeronDirectoryName(directoryName);
-        if (null != settings.shared())
-        {
-            client.awaitingIdleStrategy(settings.shared().awaiting());
-        }
+        client.awaitingIdleStrategy(null == settings.shared() ?
+            threads.awaiting(() -> LockSupport.parkNanos(ANSWER_POLL_NS)) : settings.shared().awaiting());
         return settings.isExternal() ? client :
             client.epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
                 .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);

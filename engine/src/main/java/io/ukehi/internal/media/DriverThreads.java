@@ -13,7 +13,8 @@ public final class DriverThreads implements ThreadFactory
 {
     private final ThreadFactory factory;
     private final ThreadFactory executorFactory;
-    private volatile boolean hasEnded;
+    /** Sends and receives for the latest driver; null if it has no thread. */
+    private volatile Thread thread;
     private volatile Throwable failure;
 
     /**
@@ -36,11 +37,8 @@ public final class DriverThreads implements ThreadFactory
     @Override
     public Thread newThread(final Runnable task)
     {
-        return factory.newThread(() ->
-        {
-            run(task);
-            hasEnded = true;
-        });
+        thread = factory.newThread(() -> run(task));
+        return thread;
     }
 
     private void run(final Runnable task)
@@ -52,14 +50,13 @@ public final class DriverThreads implements ThreadFactory
         catch (final Throwable thrown)
         {
             failure = thrown;
-            hasEnded = true;
         }
     }
 
     /** Whether the driver no longer works, after a failure or an interrupt. */
     public boolean hasEnded()
     {
-        return hasEnded;
+        return null != failure || null != thread && Thread.State.TERMINATED == thread.getState();
     }
 
     /** What has ended a thread; null if none has failed. */
@@ -82,7 +79,7 @@ public final class DriverThreads implements ThreadFactory
             @Override
             public void idle()
             {
-                if (hasEnded)
+                if (hasEnded())
                 {
                     throw new AeronException("the media driver's thread has ended", failure);
                 }
