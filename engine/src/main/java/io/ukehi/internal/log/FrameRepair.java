@@ -7,6 +7,7 @@ import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
+import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -110,14 +111,18 @@ final class FrameRepair
     {
         try (StorageFile file = storage.open(segment.file().name(), Storage.Mapping.PRIVATE))
         {
-            file.buffer().putBytes(position, source, offset, length);
+            // Whole pages, because the kernel cannot change a part of one that it cannot read. The damage may go on
+            // behind the last frame, where a start expects zeros.
             final int end = position + length;
-            // The damage may go on behind the last frame, where a start expects zeros.
-            final int restLength = end == segment.end() ? file.length() - end : 0;
-            file.buffer().setMemory(end, restLength, (byte)0);
-            file.write(position, length + restLength);
+            final int from = position - position % StorageFile.PAGE_LENGTH;
+            final int to = end == segment.end() ? segment.length : BitUtil.align(end, StorageFile.PAGE_LENGTH);
+            final byte[] pages = new byte[to - from];
+            file.read(from, ByteBuffer.wrap(pages, 0, position - from));
+            source.getBytes(offset, pages, position - from, length);
+            file.read(end, ByteBuffer.wrap(pages, end - from, Math.min(to, segment.end()) - end));
+            file.write(from, pages, 0, pages.length);
             // The scrub reports a damaged header as damage of the first entry.
-            if (null != SegmentHeader.fault(crc, file.buffer()))
+            if (null != SegmentHeader.fault(crc, file.head()))
             {
                 segment.before(before);
                 HeaderRepair.write(file, segment.sequence, logId, before);

@@ -8,14 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Damage to what lies sealed on a running node's disk: never given to anybody, found early, repaired in place. */
 class ScrubAndRepairTest
@@ -91,6 +96,28 @@ class ScrubAndRepairTest
         assertTrue(harness.log.verify(run, cursor.buffer(), cursor.offset(), length));
         assertTrue(run.next());
         return harness.log.repairFrames(run);
+    }
+
+    @Test
+    void shouldRepairAFileThatWasCutShort(@TempDir final Path directory) throws IOException
+    {
+        for (final String name : disk.list())
+        {
+            Files.write(directory.resolve(name), disk.contents(name));
+        }
+        harness.close();
+        try (FileStorage storage = FileStorage.open(directory))
+        {
+            harness.log = SegmentedLog.open(storage, LogHarness.config(Durability.BATCH), () -> 0);
+            final byte[] whole = Files.readAllBytes(directory.resolve(SECOND));
+            Files.write(directory.resolve(SECOND), Arrays.copyOf(whole, SegmentHeader.LENGTH + 1000));
+            for (long index = readAll(1); 0 != index; index = readAll(1))
+            {
+                assertTrue(repairFrom(index));
+            }
+            assertArrayEquals(whole, Files.readAllBytes(directory.resolve(SECOND)));
+            harness.close();
+        }
     }
 
     @Test
