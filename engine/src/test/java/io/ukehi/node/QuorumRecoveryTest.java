@@ -68,6 +68,11 @@ class QuorumRecoveryTest
             IoUtil.delete(directory.resolve("node-3/snapshot").toFile(), false);
             Files.move(directory.resolve("node-1/snapshot"), directory.resolve("node-3/snapshot"));
 
+            try (FileStorage storage = FileStorage.open(directory.resolve("node-3")))
+            {
+                assertTrue(
+                    QuorumRecovery.snapshotAhead(directory.resolve("node-3"), WalReader.inspect(storage)).isPresent());
+            }
             assertTrue(recover(3).index() > index);
             final UkehiNode alone = cluster.start(3);
             TestCluster.await(() -> NodeRole.LEADER == alone.role());

@@ -2,6 +2,7 @@ package io.ukehi.internal.repair;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.inspection.WalReport;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
@@ -22,6 +23,7 @@ import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -71,6 +73,11 @@ public final class QuorumRecovery
         try (HardStateFile hardState = HardStateFile.open(storage);
             SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))
         {
+            if (null == snapshots ? log.firstIndex() > 1 : SnapshotStart.hasGap(snapshots, log))
+            {
+                throw new StorageException("the log begins with entry " + log.firstIndex() + ", and no intact " +
+                    "snapshot has all before it. Put the snapshot back, use another member, or restore a backup");
+            }
             if (null != snapshots)
             {
                 // Otherwise the next start would replace the log, and the new configuration with it.
@@ -87,6 +94,15 @@ public final class QuorumRecovery
             hardState.store(term, owner.memberId());
             return new Result(incarnation, before, append(log, term, alone(before, owner)), term);
         }
+    }
+
+    /** What an operator who compares the members' last entries must know, if a snapshot is ahead of the log. */
+    public static Optional<String> snapshotAhead(final Path directory, final WalReport log)
+    {
+        return Optional.ofNullable(log.identity()).map(owner -> newestOf(snapshotsOf(directory, owner)))
+            .filter(snapshot -> snapshot.index() > log.lastIndex() || snapshot.term() > log.lastTerm())
+            .map(snapshot -> "A snapshot replaces this log. So this member's last entry is " + snapshot.index() +
+                " of term " + snapshot.term() + ": compare that with the other members.");
     }
 
     private static Configuration alone(final Configuration before, final IdentityFile.Identity owner)
