@@ -5,6 +5,7 @@ import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -64,9 +65,15 @@ final class NodeBackup
 
     private ServedMember.Backup contentOf(final SnapshotHold snapshot)
     {
+        if (snapshot.isDamaged())
+        {
+            snapshot.close();
+            return ServedMember.Backup.refused(
+                "this member's snapshot is damaged, and not replaced yet: ask another member");
+        }
         final Path directory = Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY);
-        final BackupSource content = new BackupSource(
-            name -> Files.newInputStream(directory.resolve(name)), snapshot);
+        final BackupSource content = new BackupSource(name -> Files.notExists(directory.resolve(name)) ?
+            InputStream.nullInputStream() : Files.newInputStream(directory.resolve(name)), snapshot);
         return new ServedMember.Backup(
             null, snapshot.manifest().index(), false, content, content.left(), context.snapshotTransferRate());
     }

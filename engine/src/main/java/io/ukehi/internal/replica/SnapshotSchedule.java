@@ -108,6 +108,11 @@ final class SnapshotSchedule
             raft.propose(EntryType.SESSION_KEEP_ALIVE, NO_SESSIONS, 0, 0);
         }
         final boolean isDue = index > store.newest().index() && nowNs - lastNs >= retryNs;
+        if (isDue && retryNs > 0 && !isRequested)
+        {
+            // An attempt has failed. Another leader may have a sound snapshot for those who wait.
+            raft.transferLeadership();
+        }
         isRequested |= isDue;
         return isDue;
     }

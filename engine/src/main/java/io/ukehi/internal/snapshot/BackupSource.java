@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class BackupSource extends InputStream
 {
-    /** Opens a file of the snapshots' directory. */
+    /** Opens a file of the snapshots' directory. A missing file reads as an empty one. */
     @FunctionalInterface
     public interface Files
     {
@@ -84,13 +84,13 @@ public final class BackupSource extends InputStream
     private void readChunk() throws IOException
     {
         chunk.setMemory(0, chunk.capacity(), (byte)0);
+        if (nextChunk == SnapshotFiles.firstChunkOf(nextPart, chunk.capacity()))
+        {
+            part.close();
+            part = files.open(SnapshotFiles.part(stem, nextPart++));
+        }
         try
         {
-            if (nextChunk == SnapshotFiles.firstChunkOf(nextPart, chunk.capacity()))
-            {
-                part.close();
-                part = files.open(SnapshotFiles.part(stem, nextPart++));
-            }
             part.readNBytes(chunk.byteArray(), 0, chunk.capacity());
         }
         catch (final IOException ex)

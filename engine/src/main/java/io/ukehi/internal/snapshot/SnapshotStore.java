@@ -328,6 +328,10 @@ public final class SnapshotStore
             return null;
         }
         final SnapshotHold hold = new SnapshotHold(newest());
+        if (isNewestDamaged())
+        {
+            hold.onDamaged();
+        }
         uses.add(hold);
         return hold;
     }

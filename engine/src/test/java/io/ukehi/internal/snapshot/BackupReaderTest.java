@@ -68,6 +68,7 @@ class BackupReaderTest
             }
             taken.store.doWork();
             assertEquals(isDamaged, taken.store.isNewestDamaged());
+            assertEquals(isDamaged, taken.store.hold().isDamaged(), "the next backup is refused");
             disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(10, taken.store.newest().term()), 2), 40, 0);
         }
     }
