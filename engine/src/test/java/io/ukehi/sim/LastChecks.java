@@ -48,10 +48,11 @@ final class LastChecks
     void checkLiveness()
     {
         // A node may have to apply all of its log once more, an entry in each of its cycles.
-        final long entryNs = 10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4;
+        final long entryNs =
+            10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
         final int elections = settings.isChanging ? 120 : 60;
-        final long patienceNs = elections * settings.electionMaxNs + 4 * settings.requestTimeoutNs +
-            (1 + world.invariants().committedIndex()) * entryNs;
+        final long patienceNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
+            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs;
         final long deadlineNs = world.timeNs() + patienceNs;
         while (!world.workload().isQuiet() || !world.sessions().isQuiet() || !world.readers().isQuiet() ||
             !isConverged() || !isTicking() && !world.readers().taps().hasAll())
@@ -106,7 +107,7 @@ final class LastChecks
     {
         targetIndex = 0 == targetIndex ? world.invariants().committedIndex() : targetIndex;
         return world.nodes().stream().filter(node -> leader.raft().configuration().isMember(node.id())).allMatch(
-            node -> node.isUp() && !node.isRecovering() && !node.isDoubtful() &&
+            node -> node.isUp() && !node.isRecovering() && (!node.isDoubtful() || 0 == targetIndex) &&
                 node.raft().leaderId() == leader.id() && node.replica().appliedIndex() >= targetIndex);
     }
 
@@ -120,6 +121,11 @@ final class LastChecks
         if (leader.replica().timerCount() > 0)
         {
             return isTicking() && hasCaughtUp(leader);
+        }
+        if (settings.farNs > 0)
+        {
+            // Entries that keep sessions alive may follow each other faster than far members hear of them.
+            return hasCaughtUp(leader);
         }
         final long lastIndex = leader.log().lastIndex();
         for (final SimNode node : world.nodes())

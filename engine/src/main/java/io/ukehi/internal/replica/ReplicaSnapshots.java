@@ -174,6 +174,8 @@ final class ReplicaSnapshots
      */
     boolean request()
     {
+        // A new request gets its own attempt to hand over.
+        hasHandedOver &= schedule.isRequested();
         schedule.request();
         return isOffered;
     }
