@@ -84,6 +84,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
     {
         WalText.state(report, System.out);
         WalText.faults(report, System.out);
+        QuorumRecovery.snapshotAhead(member.directory(), report).ifPresent(System.out::println);
         System.out.println();
         System.out.println("This member's log ends with entry " + report.lastIndex() + ". Later or other entries that" +
             " only the lost members had acknowledged are lost. Never start those members again: they could go on" +
@@ -106,6 +107,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
     {
         WalText.state(report, System.out);
         WalText.faults(report, System.out);
+        QuorumRecovery.snapshotAhead(member.directory(), report).ifPresent(System.out::println);
         final long doubtfulTo = report.doubt().doubtfulTo();
         // A copy that waits for witnesses has no record of a doubt.
         final boolean isUnbounded = DoubtFile.UNBOUNDED == doubtfulTo || 0 == doubtfulTo;
