@@ -16,6 +16,7 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,13 +67,13 @@ class NodeSnapshotTest
     }
 
     @Test
-    void shouldTakeNoneOnALeaderWhoseClientsWouldWait() throws Exception
+    void shouldTakeNoLongOneOnALeaderWhoseClientsWouldWait() throws Exception
     {
         final List<String> wrong = Collections.synchronizedList(new ArrayList<>());
         try (TestCluster cluster = new TestCluster(directory, 3))
         {
             cluster.settings(context -> context
-                .snapshotEntries(50).snapshotTailEntries(0).snapshotLagEntries(0)
+                .snapshotEntries(50).snapshotLogPercent(0).snapshotTailEntries(0).snapshotLagEntries(0)
                 .stateMachine(new Unsliced(wrong))).start();
             final Set<Integer> leaders = new HashSet<>();
             TestCluster.await(() ->
@@ -94,8 +95,10 @@ class NodeSnapshotTest
     private static final class Unsliced implements StateMachine
     {
         private final List<String> wrong;
-        private final UnsafeBuffer record = new UnsafeBuffer(new byte[Long.BYTES]);
+        private final UnsafeBuffer record = new UnsafeBuffer(new byte[SnapshotWriter.MAX_RECORD_LENGTH]);
         private boolean isLeading;
+        /** A member learns from its first snapshot that the state is long. */
+        private boolean hasWritten;
         private long count;
 
         Unsliced(final List<String> wrong)
@@ -121,13 +124,17 @@ class NodeSnapshotTest
         public SnapshotTask onTakeSnapshot()
         {
             record.putLong(0, count);
+            // A follower may be elected while it writes.
+            final boolean isWrong = isLeading && hasWritten;
             return writer ->
             {
-                if (isLeading)
+                if (isWrong)
                 {
                     wrong.add("written while leading, at " + count);
                 }
-                return writer.write(record, 0, Long.BYTES);
+                final boolean isDone = writer.write(record, 0, record.capacity());
+                hasWritten |= isDone;
+                return isDone;
             };
         }
 
