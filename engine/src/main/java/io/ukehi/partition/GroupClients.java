@@ -2,12 +2,14 @@ package io.ukehi.partition;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
+import org.agrona.Strings;
 
 /**
  * A client for each group of a cluster whose members have several ({@link io.ukehi.node.UkehiGroups}).
@@ -51,12 +53,19 @@ public final class GroupClients implements AutoCloseable
             single.clients.add(UkehiClient.connect(first));
             return single;
         }
+        final String directory = Strings.isEmpty(first.aeronDirectoryName()) ? null : first.aeronDirectoryName();
         final GroupClients all = new GroupClients(first.groups());
         try
         {
             for (int id = 0; id < first.groups(); id++)
             {
                 final ClientContext context = 0 == id ? first : contextOf.apply(id);
+                if (id > 0 && context.embeddedDriver() && null != directory &&
+                    directory.equals(context.aeronDirectoryName()))
+                {
+                    // Two drivers cannot share a directory.
+                    context.aeronDirectoryName(Path.of(directory) + "-" + NAME + id);
+                }
                 all.clients.add(UkehiClient.connect(context.groups(first.groups()).groupId(id)));
             }
         }
