@@ -8,7 +8,8 @@
   has its own checksums.
 
   Version 1 is that of commit 6b53c6c. Version 2, that of df1db305, appends the identity of the sender's cluster and the
-  sender's life to every block. Version 3 appends the sender's term, log, disk and monotonic time to Introduction.
+  sender's life to every block. Version 3, since c5db6af,
+  appends the sender's term, log, disk and monotonic time to Introduction.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.peer" id="1" version="3" semanticVersion="1.2"

@@ -23,7 +23,7 @@ import org.agrona.MutableDirectBuffer;
  * once it has caught up.
  * <p>
  * The entry of member -1 describes the directory's files: its life is their <b>origin</b> ({@link #onOrigin}), and its
- * number is 1 while they are {@link #isCopy() a copy}. Versions up to df1db305 neither write nor read that entry.
+ * number is 1 while they are {@link #isCopy() a copy}. It exists since commit dcc828b; earlier versions ignore it.
  * <p>
  * Duty-cycle thread.
  */
