@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Map;
 
 /** The disk of a node, over all its lives: what fails on it, and when. */
@@ -20,7 +20,7 @@ final class NodeDisk implements SimDiskFaults
     private final World world;
     private final SimNode node;
     /** Files of snapshots that the present life has read, with the offset of a wrong byte, or -1. */
-    private final Map<String, Integer> wrongBytes = new HashMap<>();
+    private final Map<byte[], Integer> wrongBytes = new IdentityHashMap<>();
     private SimDisk disk = new SimDisk();
     private FaultKind planned;
     private int countdown;
@@ -109,7 +109,7 @@ final class NodeDisk implements SimDiskFaults
         {
             return contents;
         }
-        final int at = wrongBytes.computeIfAbsent(name, part -> world.faults().damage().strikeSnapshot(node, part));
+        final int at = wrongBytes.computeIfAbsent(contents, file -> world.faults().damage().strikeSnapshot(node, name));
         if (at < 0)
         {
             return contents;

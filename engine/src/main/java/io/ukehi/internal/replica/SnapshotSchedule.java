@@ -7,6 +7,7 @@ import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,6 +30,8 @@ final class SnapshotSchedule
     /** Factor for the time of a snapshot at the highest rate, because a disk may be slower. */
     private static final double TURN_FACTOR = 1.4;
 
+    /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
+    private static final int PATIENCE = 20;
     private static final long MIN_RETRY_NS = SECOND_NS / 10;
     private static final DirectBuffer NO_SESSIONS = new UnsafeBuffer(new byte[0]);
 
@@ -40,6 +43,8 @@ final class SnapshotSchedule
     private long lastBytes;
     /** Grows with each attempt to replace a damaged snapshot, since the disk may be full. */
     private long retryNs;
+    /** When the newest snapshot was last not known to be damaged. */
+    private long soundNs;
 
     SnapshotSchedule(final SnapshotPolicy policy, final int memberId)
     {
@@ -91,7 +96,9 @@ final class SnapshotSchedule
     }
 
     /**
-     * Whether a snapshot is due in place of a damaged one. It needs a later index, so an idle leader appends an entry.
+     * Whether a snapshot is due in place of a damaged one. With a later index the old files stay until the new ones are
+     * durable, so an idle leader appends an entry. But the member that waits for the snapshot may be needed to commit
+     * it. Then the leader overwrites the damaged one.
      *
      * @param index last applied entry.
      */
@@ -101,13 +108,15 @@ final class SnapshotSchedule
         if (!store.isNewestDamaged())
         {
             retryNs = 0;
+            soundNs = nowNs;
             return false;
         }
         if (log.lastIndex() == store.newest().index())
         {
             raft.propose(EntryType.SESSION_KEEP_ALIVE, NO_SESSIONS, 0, 0);
         }
-        final boolean isDue = index > store.newest().index() && nowNs - lastNs >= retryNs;
+        final boolean isStuck = Role.LEADER == raft.role() && nowNs - soundNs > PATIENCE * raft.longestTimeoutNs();
+        final boolean isDue = (index > store.newest().index() || isStuck) && nowNs - lastNs >= retryNs;
         if (isDue && retryNs > 0 && !isRequested)
         {
             // An attempt has failed. Another leader may have a sound snapshot for those who wait.

@@ -193,7 +193,7 @@ public final class SnapshotStore
     }
 
     /**
-     * Whether a reader has found damage in the newest snapshot. It stays until a later one replaces it: the log may
+     * Whether a reader has found damage in the newest snapshot. It stays until another one replaces it: the log may
      * begin behind it, and the disk may return the right bytes at the next start.
      */
     public boolean isNewestDamaged()
@@ -246,12 +246,13 @@ public final class SnapshotStore
     /**
      * Begins a snapshot of the state at an index.
      *
-     * @return null if another one is being written, or a snapshot of this index exists.
+     * @return null if another one is being written, or a snapshot of this index exists. A damaged one is overwritten:
+     *         after a crash in between, a start sets it aside, as it would have before.
      */
     public SnapshotOutput take(final long index, final long term)
     {
         final SnapshotManifest newest = newest();
-        if (null != output || (null != newest && newest.index() >= index))
+        if (null != output || (null != newest && newest.index() >= (isNewestDamaged() ? index + 1 : index)))
         {
             return null;
         }
@@ -353,6 +354,11 @@ public final class SnapshotStore
             output = null;
             if (SnapshotOutput.Outcome.DURABLE == ended.outcome())
             {
+                if (isNewestDamaged() && damagedIndex == ended.index())
+                {
+                    snapshots.removeLast();
+                    damagedIndex = 0;
+                }
                 snapshots.add(ended.manifest());
             }
             else if (SnapshotOutput.Outcome.DISK_FULL == ended.outcome() && !wasFull)
@@ -375,11 +381,12 @@ public final class SnapshotStore
             {
                 uses.remove(i);
             }
-            if (use.isDamaged() && use.manifest().index() > damagedIndex)
+            if (use.isDamaged() && use.manifest().index() > damagedIndex &&
+                snapshots.stream().anyMatch(present -> present == use.manifest()))
             {
                 damagedIndex = use.manifest().index();
                 errors.onError(new SnapshotException("the snapshot at index " + damagedIndex +
-                    " is damaged. The member replaces it by a later one. Check its disk"));
+                    " is damaged. The member replaces it. Check its disk"));
             }
         }
     }

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.records.HardStateFile;
@@ -525,5 +527,34 @@ class ReplicaSnapshotTest
         }
         assertTrue(waits > 0);
         settle();
+    }
+
+    @Test
+    void shouldOverwriteADamagedSnapshotWhenNothingCanBeCommittedWithoutIt()
+    {
+        start();
+        lead();
+        put(50);
+        replica.takeSnapshot();
+        settle();
+        final long index = replica.snapshotIndex();
+        replica.raft().changeConfiguration(replica.raft().configuration().plusVoter(2, ""));
+        disk.flipBit(Arrays.stream(disk.list()).filter(name -> name.contains(".part-")).toList().getLast(), 0, 0);
+
+        boolean wasDamaged = false;
+        try (StateRecords records = replica.readSnapshot())
+        {
+            for (int round = 1; round <= 1_000 && (!wasDamaged || store.isNewestDamaged()); round++)
+            {
+                replica.raft().step(Messages.ack(2, AckKind.ACCEPTED, replica.raft().term(), 0, round, 1, 0, 0, 0, 0));
+                nowNs += 20 * MS;
+                cycle();
+                wasDamaged |= store.isNewestDamaged();
+            }
+            assertThrows(SnapshotException.class, records::read);
+        }
+
+        assertFalse(store.isNewestDamaged());
+        assertEquals(index, SnapshotStore.open(disk, store.config()).newest().index());
     }
 }
