@@ -55,6 +55,7 @@ final class Taps
     private long nextIndex = 1;
     private long lastArrivalNs;
     private boolean isHalfLoaded;
+    private long wantedIndex;
     /** Whether the subscriber has a position of another history, and was not told yet. */
     private boolean isForeign;
     /** How often in a row the node has known no leader: it may never get anything new. */
@@ -293,8 +294,9 @@ final class Taps
     /** Whether the subscriber has everything. Half a snapshot stays so if all snapshots were lost meanwhile. */
     boolean hasAll()
     {
-        return !isForeign && (isHalfLoaded ?
-            0 == world.leader().replica().snapshotIndex() : nextIndex > world.invariants().committedIndex());
+        // A far member may never have the newest of the entries that keep sessions alive.
+        wantedIndex = settings.farNs > 0 && wantedIndex > 0 ? wantedIndex : world.invariants().committedIndex();
+        return !isForeign && (isHalfLoaded ? 0 == world.leader().replica().snapshotIndex() : nextIndex > wantedIndex);
     }
 
     /** Nothing was applied between the last command and an index. */
