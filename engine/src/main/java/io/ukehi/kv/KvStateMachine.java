@@ -245,9 +245,7 @@ public final class KvStateMachine implements StateMachine
     public boolean isAppliedDuringSnapshot()
     {
         final KvTree kept = snapshot.kept();
-        // A store that is larger than its capacity, from a time with more memory, also gets room for old values.
-        return null == kept || 0 == kept.size() ||
-            KvMemory.hasRoom(arena.allocatedBytes(), Math.max(capacity, snapshot.expectedLength()));
+        return null == kept || 0 == kept.size() || KvMemory.hasRoom(arena.allocatedBytes(), capacity);
     }
 
     @Override

@@ -56,7 +56,8 @@ public final class KvWatch implements AutoCloseable
 
     /**
      * From which revision on a later watch misses nothing. In the middle of a transaction it is the revision of that
-     * transaction, whose first changes then come again. {@link #position()} is exact, and names its history.
+     * transaction, whose first changes then come again. {@link #position()} is exact, and names its history. With a
+     * leader of an earlier version, only that one is safe within a transaction.
      */
     public long nextRevision()
     {

@@ -126,6 +126,7 @@ final class ReplicaSnapshots
         final SnapshotInput input = store.read(manifest, 0);
         Invariant.check(null != input, "there is room for a reader", manifest.index());
         load = new StateLoad(applier, input);
+        taskLength = 0;
     }
 
     /** Whether the state is being replaced. Nothing may be applied meanwhile. */
@@ -375,6 +376,7 @@ final class ReplicaSnapshots
     private void onEnded(final Raft raft)
     {
         final SnapshotOutput.Outcome outcome = output.outcome();
+        taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
         output = null;
         if (null != frozen)
         {

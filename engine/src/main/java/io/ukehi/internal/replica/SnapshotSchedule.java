@@ -43,7 +43,7 @@ final class SnapshotSchedule
     private long lastBytes;
     /** Grows with each attempt to replace a damaged snapshot, since the disk may be full. */
     private long retryNs;
-    /** When the newest snapshot was last not known to be damaged. */
+    /** When this member was last no leader with a damaged snapshot. */
     private long soundNs;
 
     SnapshotSchedule(final SnapshotPolicy policy, final int memberId)
@@ -115,7 +115,8 @@ final class SnapshotSchedule
         {
             raft.propose(EntryType.SESSION_KEEP_ALIVE, NO_SESSIONS, 0, 0);
         }
-        final boolean isStuck = Role.LEADER == raft.role() && nowNs - soundNs > PATIENCE * raft.longestTimeoutNs();
+        soundNs = Role.LEADER == raft.role() ? soundNs : nowNs;
+        final boolean isStuck = nowNs - soundNs > PATIENCE * raft.longestTimeoutNs();
         final boolean isDue = (index > store.newest().index() || isStuck) && nowNs - lastNs >= retryNs;
         if (isDue && retryNs > 0 && !isRequested)
         {
