@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher in a tree of its own, with a small program in the place of the tool. */
 @Tag("process")
@@ -207,5 +209,25 @@ class LauncherTest
         final String said = Files.readString(output);
         assertFalse(said.contains("unbound variable"), said);
         assertTrue(said.contains("went on") || said.contains("no JDK of at least 21 was found"), said);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UKEHI_JAVA_OPTS, -XX:+UseZGC, +UseZGC",
+        "UKEHI_JAVA_OPTS, -Xms1g, MaxHeapSize=1073741824",
+        "UKEHI_JAVA_OPTS, -Xms128m, MaxHeapSize=536870912",
+        "UKEHI_JAVA_OPTS, -Xmx32M, MaxHeapSize=33554432",
+        "UKEHI_JAVA_OPTS, -XX:MaxRAM=2g -XX:MaxRAMPercentage=50, MaxHeapSize=1073741824",
+        "UKEHI_JAVA_OPTS, -XX:+UnlockDiagnosticVMOptions -XX:+DisableExplicitGC, +UseParallelGC",
+        "UKEHI_JAVA_OPTS, @FILE, +UseSerialGC",
+        "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xmx1g, MaxHeapSize=1073741824",
+        "JDK_JAVA_OPTIONS, -XX:-ExitOnOutOfMemoryError, -ExitOnOutOfMemoryError"})
+    void shouldPreferTheUsersOptions(final String variable, final String options, final String flag) throws Exception
+    {
+        final Path file = Files.writeString(tree.resolve("options"), "# -Xms1t\n-XX:+UseSerialGC");
+        assertEnds(launch(Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK,
+            variable, options.replace("FILE", file.toString()) + " -XX:+PrintCommandLineFlags")));
+        assertTrue(Files.readAllLines(output).stream()
+            .anyMatch(line -> line.startsWith("-XX:") && line.contains("-XX:" + flag)), Files.readString(output));
     }
 }
