@@ -89,7 +89,8 @@ public final class SettingsFile
         return lines;
     }
 
-    private static Charset charset(final byte[] bytes)
+    /** The encoding of a text, by its first four bytes. */
+    public static Charset charset(final byte[] bytes)
     {
         final int b0 = at(bytes, 0);
         final int b1 = at(bytes, 1);

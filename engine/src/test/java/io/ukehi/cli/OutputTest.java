@@ -17,6 +17,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,5 +202,86 @@ class OutputTest
             assertTrue(errors.toString(UTF_8).contains("line 4 is not as"), errors.toString(UTF_8));
             assertTrue(errors.toString(UTF_8).contains("line 1: there is a lock"), errors.toString(UTF_8));
         }
+    }
+
+    /** What an import prints as its result or its failure. An apostrophe stands for a quotation mark. */
+    private String imported(final int code, final String lines, final Charset charset)
+    {
+        final PrintStream err = System.err;
+        final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(errors, true, UTF_8));
+        try
+        {
+            assertEquals(code, run(lines.replace('\'', '"').getBytes(charset), "import", "-e", endpoint),
+                () -> lines + errors.toString(UTF_8));
+        }
+        finally
+        {
+            System.setErr(err);
+        }
+        return (new String(printed, UTF_8) + errors.toString(UTF_8)).strip();
+    }
+
+    @Test
+    void shouldImportJoinedFilesInEachEncodingOfUnicode()
+    {
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
+        {
+            for (final String name : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"))
+            {
+                // In UTF-16 these letters have the bytes of line ends.
+                final String value = name + "\u010a\u0d0a\ud83d\ude00";
+                assertEquals("stored 3 values", imported(0, "\ufeff{'key':'a','value':'1'}\ufeff{'key':'b','value':'" +
+                    value + "'}\r\n\r\n{'key':'c','value':'','ttl':-1}", Charset.forName(name)));
+                assertEquals(value, new KvClient(client).get("b"));
+            }
+        }
+    }
+
+    @Test
+    void shouldImportTimeLimitsInTheOrderOfTheLines()
+    {
+        imported(0, "{'key':'a','value':'1','ttlMs':3600000}{'key':'a','value':'2'}\n" +
+            "{'key':'b','value':'1'}\n{'key':'b','value':'2','ttlMs':3600000}", UTF_8);
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
+        {
+            final KvClient store = new KvClient(client);
+            assertEquals("22", store.get("a") + store.get("b"));
+            assertEquals(0, store.expiryNs("a".getBytes(UTF_8)));
+            assertNotEquals(0, store.expiryNs("b".getBytes(UTF_8)));
+        }
+    }
+
+    @Test
+    void shouldRefuseToImportWhatItWouldStoreWrongly()
+    {
+        Map.of(
+            "{'key':'a','value':'1'} and more", "text outside",
+            "{'key':'a','value':'1'}\0{'key':'b','value':'1'}", "zero byte",
+            "{'key':'YQ==','create_revision':2,'mod_revision':2,'version':1,'value':'MQ=='}", "etcd",
+            "{'header':{},'kvs':[]}", "etcd",
+            "{'key':'a','flags':0,'value':'MQ=='}", "Consul",
+            "[", "array",
+            "{'db':0,'key':'a','ttl':60,'type':'string','value':'1'}", "ttlMs",
+            "{'key':'a','value':'1','ttlMs':0}", "ttlMs",
+            "{'key':'a','value':'1','ttlMs':1.5}", "ttlMs").forEach((line, cause) ->
+            {
+                final String said = imported(1, "\r\n" + line, UTF_8);
+                assertTrue(said.contains("line 2 ") && said.contains(cause) && said.contains(" 0 values"), said);
+            });
+    }
+
+    @Test
+    void shouldSayHowMuchIsImportedWhenALineHasAnotherEncoding()
+    {
+        final StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < 300; i++)
+        {
+            lines.append("{'key':'").append(i).append("','value':''}\n");
+        }
+        final String said = imported(1, lines + "{'key':'city','value':'Z\u00fcrich'}", StandardCharsets.ISO_8859_1);
+        assertEquals(0, run(new byte[0], "export", "-e", endpoint));
+        assertTrue(said.contains("line 301 is not in UTF-8"), said);
+        assertTrue(said.contains(" " + new String(printed, UTF_8).lines().count() + " values are stored"), said);
     }
 }

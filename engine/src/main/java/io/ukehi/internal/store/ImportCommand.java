@@ -2,22 +2,22 @@ package io.ukehi.internal.store;
 
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.options.ClusterCommand;
+import io.ukehi.internal.store.ImportReader.Entry;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvException;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStatus;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.json.JSONException;
-import org.json.JSONObject;
 import picocli.CommandLine.Command;
 
 /** {@code ukehi import}: stores what {@code ukehi export} has printed. */
@@ -33,22 +33,32 @@ public final class ImportCommand extends ClusterCommand
     private static final int BATCH_LENGTH = 4 * 1024 * 1024;
     private static final long POLL_INTERVAL_NS = 20_000;
 
-    /** A line of the input. */
-    private record Entry(long line, byte[] key, byte[] value)
-    {
-    }
-
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[KvCodec.MAX_COMMAND_LENGTH]);
     private final KvReplyDecoder reply = new KvReplyDecoder();
     private final List<Entry> batch = new ArrayList<>();
-    private long lineCount;
     private long storedCount;
+    /** Whether the store may have values that are not counted. */
+    private boolean isInDoubt;
 
     @Override
-    public Integer call() throws IOException
+    public Integer call()
     {
-        final BufferedReader in = new BufferedReader(new InputStreamReader(
-            System.in, StandardCharsets.UTF_8.newDecoder()));
+        try
+        {
+            storeAll(new ImportReader(System.in));
+        }
+        catch (final IOException | IllegalStateException | IllegalArgumentException | UkehiClientException |
+            KvException ex)
+        {
+            throw new IllegalStateException(ex.getMessage() + ". " + storedCount + " values are stored" +
+                (isInDoubt ? ", and perhaps some more" : "") + "; you may repeat the whole import", ex);
+        }
+        output.print("stored " + storedCount + " values", "count", storedCount);
+        return 0;
+    }
+
+    private void storeAll(final ImportReader in) throws IOException
+    {
         // The first lines come before the connection: they may take long, and a session would expire meanwhile.
         boolean isEnded = readBatch(in);
         if (!batch.isEmpty())
@@ -63,77 +73,40 @@ public final class ImportCommand extends ClusterCommand
                 }
             }
         }
-        output.print("stored " + storedCount + " values", "count", storedCount);
-        return 0;
     }
 
     /** Whether that was the end of the input. */
-    private boolean readBatch(final BufferedReader in) throws IOException
+    private boolean readBatch(final ImportReader in) throws IOException
     {
         int length = 0;
         while (batch.size() < BATCH && length < BATCH_LENGTH)
         {
-            final String line = in.readLine();
-            if (null == line)
+            final Entry entry = in.next();
+            if (null == entry)
             {
                 return true;
             }
-            lineCount++;
-            final Entry entry = line.isBlank() ? null : parse(line);
-            if (null != entry)
-            {
-                batch.add(entry);
-                length += entry.value.length;
-            }
+            batch.add(entry);
+            length += entry.value().length;
         }
         return false;
     }
 
-    /** Null for a lock, which {@code ukehi scan} prints too. */
-    private Entry parse(final String line)
-    {
-        try
-        {
-            final JSONObject object = new JSONObject(line);
-            final byte[] key = bytes(object, "key");
-            final byte[] value = bytes(object, "value");
-            if (0 == key.length || key.length > KvCodec.MAX_KEY_LENGTH || value.length > KvCodec.MAX_VALUE_LENGTH)
-            {
-                throw new JSONException("a key has 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes, a value at most " +
-                    KvCodec.MAX_VALUE_LENGTH);
-            }
-            return object.optBoolean("lock") ? null : new Entry(lineCount, key, value);
-        }
-        catch (final JSONException | IllegalArgumentException ex)
-        {
-            throw new IllegalStateException("line " + lineCount + " is not as \"ukehi export\" prints it: " +
-                ex.getMessage() + ". " + storedCount + " values are stored");
-        }
-    }
-
-    private static byte[] bytes(final JSONObject object, final String name)
-    {
-        if (object.has(name + "Base64"))
-        {
-            return Base64.getDecoder().decode(object.getString(name + "Base64"));
-        }
-        final String text = object.getString(name);
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text))
-        {
-            throw new JSONException("half a character in the " + name);
-        }
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** Sends all entries as new ones, without waiting for each. Those that are not new follow one by one. */
+    /**
+     * Sends the entries as new ones, without waiting for each. Those that are not new, or that expire, follow one by
+     * one, in their order.
+     */
     private void storeBatch(final UkehiClient client, final KvClient store)
     {
-        final List<Entry> others = new ArrayList<>();
+        final Set<Entry> others = new HashSet<>();
+        final Set<ByteBuffer> keys = new HashSet<>();
         final List<Entry> sent = new ArrayList<>();
         final int[] answered = {0};
+        isInDoubt = true;
         for (final Entry entry : batch)
         {
-            long result = offer(client, entry);
+            // A later entry of a key must not overtake an earlier one.
+            long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
             while (UkehiClient.BACK_PRESSURED == result)
             {
                 poll(client, sent, answered, others);
@@ -145,29 +118,33 @@ public final class ImportCommand extends ClusterCommand
         {
             poll(client, sent, answered, others);
         }
-        others.sort((one, other) -> Long.compare(one.line, other.line));
-        for (final Entry entry : others)
+        storedCount += batch.size() - others.size();
+        batch.retainAll(others);
+        for (final Entry entry : batch)
         {
-            if (KvCodec.NO_VERSION == store.putUnlessLock(entry.key, entry.value))
+            final long version = 0 == entry.ttlNs() ? store.putUnlessLock(entry.key(), entry.value()) :
+                PutCommand.putUnlessLock(store, entry.key(), entry.value(), entry.ttlNs());
+            if (KvCodec.NO_VERSION == version)
             {
-                throw new IllegalStateException("line " + entry.line + ": there is a lock under this key. Break it " +
-                    "with \"ukehi delete\", or remove the line; then repeat the import");
+                throw new IllegalStateException("line " + entry.line() + ": there is a lock under this key. Break it " +
+                    "with \"ukehi delete\", or remove the line");
             }
+            storedCount++;
         }
-        storedCount += batch.size();
+        isInDoubt = false;
         batch.clear();
     }
 
     private long offer(final UkehiClient client, final Entry entry)
     {
         return client.offer(command, 0, KvCodec.encodeCasAbsent(
-            command, 0, new UnsafeBuffer(entry.key), 0, entry.key.length,
-            new UnsafeBuffer(entry.value), 0, entry.value.length));
+            command, 0, new UnsafeBuffer(entry.key()), 0, entry.key().length,
+            new UnsafeBuffer(entry.value()), 0, entry.value().length));
     }
 
     /** The replies come in the order of the commands. */
     private void poll(
-        final UkehiClient client, final List<Entry> sent, final int[] answered, final List<Entry> others)
+        final UkehiClient client, final List<Entry> sent, final int[] answered, final Set<Entry> others)
     {
         final int before = answered[0];
         client.poll((id, outcome, code, index, token, buffer, offset, length) ->

@@ -45,7 +45,7 @@ public final class PutCommand extends ClusterCommand
         });
     }
 
-    private static long putUnlessLock(final KvClient store, final byte[] key, final byte[] value, final long ttlNs)
+    static long putUnlessLock(final KvClient store, final byte[] key, final byte[] value, final long ttlNs)
     {
         KvTransactionResult result = store.commit(
             new KvTransaction().ifAbsent(key).put(key, value, ttlNs).otherwise().get(key));
