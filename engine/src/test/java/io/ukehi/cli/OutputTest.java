@@ -284,4 +284,35 @@ class OutputTest
         assertTrue(said.contains("line 301 is not in UTF-8"), said);
         assertTrue(said.contains(" " + new String(printed, UTF_8).lines().count() + " values are stored"), said);
     }
+
+    private String shown(final String command)
+    {
+        assertEquals(0, run(new byte[0], (command + " -e " + endpoint).split(" ")));
+        return new String(printed, UTF_8);
+    }
+
+    @Test
+    void shouldEscapeControlCharactersOnlyForATerminal()
+    {
+        final String value = "\u001b[2J\u009b\r\u00fc\\\t\r\n";
+        final String escaped = "\\x1b[2J\\u009b\\x0d\u00fc\\\t\r\n";
+        assertEquals(0, run(value.getBytes(UTF_8), "put", "a", "-", "-e", endpoint));
+        assertEquals(0, run(new byte[]{'x', (byte)0x9B}, "put", "b", "-", "-e", endpoint));
+        assertEquals(value + "\n", shown("get a"));
+        assertEquals("a\t" + value + "\n", shown("scan a"));
+        System.setProperty("io.ukehi.terminal", "true");
+        try
+        {
+            assertEquals(escaped + "\n", shown("get a"));
+            assertEquals("a\t" + escaped + "\nb\tx\\x9b\n", shown("scan"));
+            assertEquals(value, shown("get a --raw"));
+            final String exported = shown("export a");
+            assertEquals(-1, exported.indexOf(0x9B));
+            assertEquals(value, new JSONObject(exported).getString("value"));
+        }
+        finally
+        {
+            System.clearProperty("io.ukehi.terminal");
+        }
+    }
 }

@@ -48,8 +48,7 @@ public final class ExportCommand implements Callable<Integer>
             {
                 if (!Arrays.equals(last, entry.key()) && !entry.isLock())
                 {
-                    final byte[] line = ScanFormat.pair(entry.key(), entry.value());
-                    System.out.write(line, 0, line.length);
+                    Terminal.print(ScanFormat.pair(entry.key(), entry.value()));
                 }
             }
             last = page.isEmpty() ? last : page.getLast().key();

@@ -88,13 +88,16 @@ public final class GetCommand extends ClusterCommand
             }
             if (output.isJson())
             {
-                final byte[] line = ScanFormat.pair(keyBytes, value);
-                System.out.write(line, 0, line.length);
+                Terminal.print(ScanFormat.pair(keyBytes, value));
                 return 0;
             }
-            System.out.write(value, 0, value.length);
-            if (!isRaw)
+            if (isRaw)
             {
+                System.out.writeBytes(value);
+            }
+            else
+            {
+                Terminal.print(value);
                 System.out.println();
             }
             return 0;

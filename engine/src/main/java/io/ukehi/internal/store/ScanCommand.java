@@ -81,8 +81,7 @@ public final class ScanCommand extends ClusterCommand
             final List<KvEntry> entries = found.subList(isFirstKnown ? 1 : 0, found.size());
             for (final KvEntry entry : entries.subList(0, Math.min(count, entries.size())))
             {
-                final byte[] line = format.line(entry);
-                System.out.write(line, 0, line.length);
+                Terminal.print(format.line(entry));
                 hasOthers |= !ScanFormat.isPlain(entry);
                 last = entry.key();
             }
