@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A member of the cluster and its addresses.
@@ -16,6 +17,8 @@ import java.util.List;
 public record NodeAddress(int id, String host, int peerPort, int clientPort)
 {
     private static final int MAX_PORT = 65_535;
+    private static final String IPV6 = "(\\p{XDigit}*:){2}[\\p{XDigit}:.]*(%[\\w.-]+)?";
+    private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{M}\\p{N}._-]+|" + IPV6 + "|\\[" + IPV6 + "]");
 
     /**
      * Reads {@code 1=host:peerPort:clientPort,2=...}.
@@ -114,7 +117,7 @@ public record NodeAddress(int id, String host, int peerPort, int clientPort)
         }
     }
 
-    /** A wildcard address is for listening; no other member can send to it. */
+    /** No other member can send to a wildcard address, or to a host that is neither a name nor an address. */
     public void checkReachable(final List<String> problems)
     {
         if (isWildcard(host))
@@ -122,6 +125,11 @@ public record NodeAddress(int id, String host, int peerPort, int clientPort)
             problems.add("member " + id + ": no member can reach it at " + host + ", an address only for listening: " +
                 "name the host or address that the others use, and set ukehi.listen.host=" + host +
                 " on the member itself");
+        }
+        else if (!HOST.matcher(host).matches())
+        {
+            problems.add("member " + id + ": its host must be an IP address, or a name of letters, digits, '.', '-' " +
+                "and '_'");
         }
     }
 

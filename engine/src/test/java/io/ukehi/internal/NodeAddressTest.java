@@ -99,4 +99,21 @@ class NodeAddressTest
         NodeAddress.parse("1=a:1:2,2=b:1:2,3=a:3:4", problems);
         assertTrue(problems.isEmpty());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<script>", "a\u001b[2J", "\"a\"", "${HOST}", "user@host", "a;b", "host:9000", "[host]"})
+    void shouldRefuseANewMemberWhoseHostIsNoName(final String host)
+    {
+        NodeAddress.parse("4=" + host + ":1:2", problems);
+        assertEquals(1, problems.size());
+        assertEquals(host, NodeAddress.of(4, host + ":1:2").host(), "an old log may have it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app_node_1", "n-0.svc.local.", "::1", "[fe80::1%eth0.1]", "::FFFF:10.0.0.1", "b\u00fcro"})
+    void shouldAcceptNamesAndAddresses(final String host)
+    {
+        NodeAddress.parse("4=" + host + ":1:2", problems);
+        assertEquals(List.of(), problems);
+    }
 }
