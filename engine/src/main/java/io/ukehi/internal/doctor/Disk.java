@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Whether the data directory's disk has room, keeps what is written, and how long it takes to make that durable. */
 final class Disk
@@ -20,6 +23,9 @@ final class Disk
     private static final long MEBIBYTE = 1 << 20;
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
     private static final Set<String> REMOTE = Set.of("nfs", "nfs4", "cifs", "smb3", "9p", "fuse.sshfs");
+    /** What a member writes to. Other files, such as lost+found or its settings, may belong to anybody. */
+    private static final Pattern WRITTEN = Pattern.compile(
+        "group-\\d+|wal-\\w+\\.seg|spare-.*|addresses|cluster|doubt|hard-state|identity|lock|segments|staging");
 
     private Disk()
     {
@@ -28,15 +34,28 @@ final class Disk
     /** @param neededLength least free space for a new member, in bytes. */
     static Finding check(final Path directory, final long neededLength) throws IOException
     {
+        return check(directory, neededLength, Files::isWritable);
+    }
+
+    static Finding check(final Path directory, final long neededLength, final Predicate<Path> isWritable)
+        throws IOException
+    {
         Path existing = directory.toAbsolutePath();
         while (!Files.exists(existing))
         {
             existing = existing.getParent();
         }
-        if (!Files.isDirectory(existing) || !Files.isWritable(existing))
+        if (!Files.isDirectory(existing) || !isWritable.test(existing))
         {
             return Finding.problem(WHAT, "this user cannot write to " + existing +
                 ": create " + directory + " and give it to the user that runs the member");
+        }
+        final Path denied = findDenied(directory, isWritable);
+        if (null != denied)
+        {
+            return Finding.problem(WHAT, "this user has no permission to use " + denied + ", which belongs to " +
+                Files.getOwner(denied).getName() + ": give all files to the user that runs the member, with " +
+                "\"chown -R USER " + directory + "\", and let that user read and write them");
         }
         final String type = typeOf(existing);
         final long freeLength = existing.toFile().getUsableSpace();
@@ -59,6 +78,34 @@ final class Disk
         return forceMs > SLOW_MS ?
             Finding.warning(WHAT, detail + ". Each command waits for that: use a faster disk") :
             Finding.ok(WHAT, detail);
+    }
+
+    /** A file that the member could not open, as after one start with sudo; null if there is none. */
+    private static Path findDenied(final Path directory, final Predicate<Path> isWritable) throws IOException
+    {
+        if (!Files.isDirectory(directory))
+        {
+            return null;
+        }
+        try (Stream<Path> files = Files.list(directory))
+        {
+            for (final Path file : files.sorted().toList())
+            {
+                final String name = file.getFileName().toString();
+                final boolean isWritten = WRITTEN.matcher(name).matches();
+                if (isWritten || name.startsWith("snapshot-"))
+                {
+                    final boolean isUsable = Files.isReadable(file) && (!isWritten || isWritable.test(file));
+                    final Path denied = isUsable ? findDenied(file, isWritable) : file;
+                    // A running member may just have removed it.
+                    if (null != denied && Files.exists(denied))
+                    {
+                        return denied;
+                    }
+                }
+            }
+        }
+        return null;
     }
 
     private static String typeOf(final Path directory)
