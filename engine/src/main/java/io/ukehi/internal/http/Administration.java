@@ -64,9 +64,10 @@ final class Administration
         }
         final String given = headers.getFirst("Authorization");
         // Takes as long for a wrong token as for the right one.
-        if (null == given || !given.startsWith(SCHEME) ||
+        if (null == given || !given.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) ||
             !MessageDigest.isEqual(token, given.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8)))
         {
+            exchange.getResponseHeaders().set("WWW-Authenticate", SCHEME + "realm=\"ukehi\"");
             return Answer.text(Answer.UNAUTHORIZED, "the token is missing or wrong");
         }
         final String name = path.substring(PATH.length());

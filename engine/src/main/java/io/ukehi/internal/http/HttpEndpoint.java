@@ -5,10 +5,13 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,12 +23,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>
  * A thread reads a request, answers it and writes the answer. An interrupt closes its connection, so it cannot spend
  * more than {@link #MAX_REQUEST_NS} on a client that sends or reads slowly, or on each part of a backup. Above
- * {@link #MAX_REQUESTS} at a time, the server closes the connection.
+ * {@link #MAX_REQUESTS} answers at a time, the server closes the connection. Unfinished requests do not count, so that
+ * they cannot keep out a health check. Above {@link #MAX_UNFINISHED} of them, the server closes the oldest.
  */
 public final class HttpEndpoint implements AutoCloseable
 {
     static final int MAX_REQUESTS = 32;
 
+    private static final int MAX_UNFINISHED = 128;
+    /** With room for threads whose request was just ended. */
+    private static final int MAX_THREADS = 2 * MAX_UNFINISHED;
     private static final long MAX_REQUEST_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int BACKLOG = 64;
     private static final long IDLE_THREAD_S = 10;
@@ -40,6 +47,8 @@ public final class HttpEndpoint implements AutoCloseable
     private final ThreadPoolExecutor fetchers;
     private final ScheduledThreadPoolExecutor deadlines;
     private final ThreadLocal<TimeLimit> limits = new ThreadLocal<>();
+    private final Semaphore answers = new Semaphore(MAX_REQUESTS);
+    private final SequencedSet<TimeLimit> unfinished = new LinkedHashSet<>();
 
     /**
      * Opens the port and answers from then on.
@@ -75,7 +84,7 @@ public final class HttpEndpoint implements AutoCloseable
             return thread;
         };
         workers = new ThreadPoolExecutor(
-            0, MAX_REQUESTS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+            0, MAX_THREADS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
         fetchers = new ThreadPoolExecutor(
             0, FETCHERS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads,
             new ThreadPoolExecutor.CallerRunsPolicy());
@@ -96,14 +105,34 @@ public final class HttpEndpoint implements AutoCloseable
 
     private void runInTime(final Runnable request)
     {
-        final FutureTask<Void> task = new FutureTask<>(request, null);
+        final FutureTask<Void> task = new FutureTask<>(() ->
+        {
+            // Only now: a task that is cancelled before it runs would leave its connection open.
+            beginReading();
+            request.run();
+        }, null);
         final TimeLimit limit = new TimeLimit(() -> task.cancel(true));
         limits.set(limit);
         task.run();
+        endReading();
         limit.end();
         limits.remove();
         // The interrupt may have come after the last use of the connection. The next request has its own time.
         Thread.interrupted();
+    }
+
+    private synchronized void beginReading()
+    {
+        unfinished.add(limits.get());
+        if (unfinished.size() > MAX_UNFINISHED)
+        {
+            unfinished.removeFirst().onExceeded.run();
+        }
+    }
+
+    private synchronized void endReading()
+    {
+        unfinished.remove(limits.get());
     }
 
     /** Ends a request that takes too long. The request's thread uses it. */
@@ -137,6 +166,13 @@ public final class HttpEndpoint implements AutoCloseable
 
     private void handle(final HttpExchange exchange) throws IOException
     {
+        // No request needs a body, but the server waits for one that was announced.
+        exchange.getRequestBody().close();
+        endReading();
+        if (!answers.tryAcquire())
+        {
+            throw new IOException("too many requests at a time");
+        }
         try (exchange; Answer answer = handler.answer(exchange))
         {
             exchange.getResponseHeaders().set("Content-Type", answer.type());
@@ -152,6 +188,10 @@ public final class HttpEndpoint implements AutoCloseable
                     answer.body().writeTo(body, limits.get()::renew);
                 }
             }
+        }
+        finally
+        {
+            answers.release();
         }
     }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class HttpEndpointTest
@@ -307,7 +308,7 @@ class HttpEndpointTest
     }
 
     @Test
-    void shouldCloseConnectionsAboveTheLimit() throws Exception
+    void shouldCloseManyUnfinishedRequests() throws Exception
     {
         final List<Socket> sockets = new ArrayList<>();
         try
@@ -317,7 +318,7 @@ class HttpEndpointTest
                 sockets.add(connect());
                 send(sockets.getLast(), "GET ");
             }
-            // Each of the others is closed when its time is over.
+            // Each is closed when its time is over.
             for (final Socket socket : sockets)
             {
                 assertNull(firstLine(socket));
@@ -346,5 +347,42 @@ class HttpEndpointTest
         endpoint = new HttpEndpoint(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port), member, null, "second");
         assertEquals(200, ask("GET", "/health/live").statusCode());
+    }
+
+    @Test
+    void shouldNameItsSchemeAndTakeItInAnyCase() throws Exception
+    {
+        assertEquals(List.of("Bearer realm=\"ukehi\""),
+            ask("POST", "/admin/step-down").headers().allValues("WWW-Authenticate"));
+        assertEquals(200, ask("POST", "/admin/step-down", "Authorization", "bearer " + TOKEN).statusCode());
+        assertEquals(401, ask("POST", "/admin/step-down", "Authorization", "bearer A token of a test").statusCode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /status HTTP/1.1\r\nX: a", "GET /status HTTP/1.1\r\nContent-Length: 9\r\n\r\n"})
+    void shouldAnswerProbesWhileOtherRequestsAreUnfinished(final String unfinished) throws Exception
+    {
+        endpoint.close();
+        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, TOKEN,
+            "test-http", TimeUnit.HOURS.toNanos(1));
+        final List<Socket> sockets = new ArrayList<>();
+        try
+        {
+            // More than the endpoint has threads.
+            for (int i = 0; i < 300; i++)
+            {
+                sockets.add(connect());
+                send(sockets.getLast(), unfinished);
+                try (Socket probe = connect())
+                {
+                    send(probe, "GET /health/live HTTP/1.1\r\n\r\n");
+                    assertEquals("HTTP/1.1 200 OK", firstLine(probe), "beside " + sockets.size());
+                }
+            }
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(sockets);
+        }
     }
 }
