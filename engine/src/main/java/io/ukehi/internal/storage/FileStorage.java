@@ -6,6 +6,7 @@ import io.ukehi.log.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,9 @@ import org.agrona.CloseHelper;
 public final class FileStorage implements Storage
 {
     public static final String LOCK_FILE = "lock";
+
+    private static final String DENIED = "permission denied. Run this as the member's user, and give that user the " +
+        "data directory with all its files (chown -R)";
 
     private final Path directory;
     private final FileChannel directoryChannel;
@@ -56,7 +60,8 @@ public final class FileStorage implements Storage
         catch (final IOException ex)
         {
             CloseHelper.quietClose(lock);
-            throw new StorageException("cannot use " + directory + " as data directory: " + ex, ex);
+            throw new StorageException("cannot use " + directory + " as data directory: " +
+                (ex instanceof AccessDeniedException ? ex.getMessage() + ": " + DENIED : ex), ex);
         }
     }
 
@@ -260,6 +265,11 @@ public final class FileStorage implements Storage
     /** The exception for a failed operation. A full disk has its own. */
     static StorageException failure(final String operation, final Path path, final IOException cause)
     {
+        if (cause instanceof AccessDeniedException)
+        {
+            // Its message is only the name of the file.
+            return new StorageException("cannot " + operation + " " + path + ": " + DENIED, cause);
+        }
         final String message = "cannot " + operation + " " + path + ": " + cause.getMessage();
         return isFull(path, String.valueOf(cause.getMessage())) ?
             new StorageFullException(message, cause) : new StorageException(message, cause);
