@@ -92,7 +92,7 @@ public final class TailCommand extends ClusterCommand implements LogListener
         final Instant time = Instant.ofEpochSecond(0, header.clusterTimeNs());
         final byte[] line = output.isJson() ?
             ScanFormat.command(header.index(), time, command) : ScanFormat.commandText(header.index(), time, command);
-        System.out.writeBytes(isPositioned ? ScanFormat.positioned(reader.position(), output.isJson(), line) : line);
+        Terminal.print(isPositioned ? ScanFormat.positioned(reader.position(), output.isJson(), line) : line);
         System.out.flush();
     }
 }

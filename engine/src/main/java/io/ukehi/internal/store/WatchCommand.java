@@ -107,7 +107,7 @@ public final class WatchCommand extends ClusterCommand implements KvWatchListene
             final byte[] line = output.isJson() ?
                 ScanFormat.change(revision, operation, changed, value) :
                 ScanFormat.changeText(revision, operation, changed, value);
-            System.out.writeBytes(
+            Terminal.print(
                 isPositioned ? ScanFormat.positioned(reader.position(), output.isJson(), line) : line);
             System.out.flush();
         }
