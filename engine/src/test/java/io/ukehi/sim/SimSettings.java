@@ -134,9 +134,11 @@ final class SimSettings
         driftPerMillion = random.nextBoolean() ? 0 : random.between(100, 30_000);
         allocationSliceLength = random.between(512, 16 * 1024);
         applyLimit = random.between(1, random.nextBoolean() ? 4 : 64);
-        maxTokenSequence = 0 == random.nextInt(4) ? random.between(2, 60) : FencingToken.MAX_PART;
+        final long tokens = 0 == random.nextInt(4) ? random.between(2, 60) : FencingToken.MAX_PART;
         keys = random.between(1, 6);
         farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
+        // A term must outlast some round trips, or no read can be confirmed in it.
+        maxTokenSequence = farNs > 0 ? Math.max(30, tokens) : tokens;
         requestTimeoutNs = 8 * farNs + random.between(electionMinNs / 2, 4 * electionMaxNs);
         lossRate = random.rate(3, 0.4);
         duplicateRate = random.rate(3, 0.4);
