@@ -24,7 +24,8 @@ final class ImportReader
 {
     private static final char MARK = '\uFEFF';
     private static final long MAX_TTL_MS = TimeUnit.NANOSECONDS.toMillis(KvTransaction.MAX_TTL_NS);
-    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of commands";
+    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of commands" +
+        ". If the entries are right as they are, remove that name";
 
     /** An object of the input. Its time to live is 0 if it does not expire. */
     record Entry(long line, byte[] key, byte[] value, long ttlNs)
@@ -159,9 +160,11 @@ final class ImportReader
             {
                 case "kvs", "create_revision", "mod_revision" ->
                     object.has("keyBase64") ? null : "is from etcd, which exports keys and values in Base64";
-                case "flags" -> object.has("valueBase64") ? null : "is from Consul, which exports values in Base64";
+                case "flags" -> object.has("valueBase64") || !(object.opt(name) instanceof Number) ?
+                    null : "is from Consul, which exports values in Base64";
                 case "ttl", "pttl", "expireat", "expiration" ->
-                    object.has("ttlMs") || object.isNull(name) || -1 == object.optLong(name) ?
+                    object.has("ttlMs") || object.isNull(name) || -1 == object.optLong(name) ||
+                        0 == object.optDouble(name) ?
                         null : "is a time limit in an unknown unit, and the import reads only \"ttlMs\"";
                 default -> null;
             };
