@@ -24,8 +24,8 @@ final class ImportReader
 {
     private static final char MARK = '\uFEFF';
     private static final long MAX_TTL_MS = TimeUnit.NANOSECONDS.toMillis(KvTransaction.MAX_TTL_NS);
-    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of commands" +
-        ". If the entries are right as they are, remove that name";
+    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
+        "commands. If the entries are right as they are, remove that name";
 
     /** An object of the input. Its time to live is 0 if it does not expire. */
     record Entry(long line, byte[] key, byte[] value, long ttlNs)
