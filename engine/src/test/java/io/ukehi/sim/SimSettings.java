@@ -56,6 +56,7 @@ final class SimSettings
     final int applyLimit;
     final int pendingLimit;
     final int pendingLength;
+    /** Higher for far members: a term must outlast some round trips, or no read can be confirmed in it. */
     final long maxTokenSequence;
     final int clients;
     final int keys;
@@ -137,7 +138,6 @@ final class SimSettings
         final long tokens = 0 == random.nextInt(4) ? random.between(2, 60) : FencingToken.MAX_PART;
         keys = random.between(1, 6);
         farNs = 0 == random.nextInt(10) ? 1 + random.nextLong(electionMinNs) : 0;
-        // A term must outlast some round trips, or no read can be confirmed in it.
         maxTokenSequence = farNs > 0 ? Math.max(30, tokens) : tokens;
         requestTimeoutNs = 8 * farNs + random.between(electionMinNs / 2, 4 * electionMaxNs);
         lossRate = random.rate(3, 0.4);
@@ -161,8 +161,7 @@ final class SimSettings
         readers = random.between(1, 4);
         isReadLease = random.nextBoolean();
         leaseReaders = isReadLease ? random.nextInt(readers + 1) : 0;
-        readTimeoutNs = random.nextBoolean() ? requestTimeoutNs :
-            8 * farNs + random.between(electionMinNs / 8, electionMinNs);
+        readTimeoutNs = random.nextBoolean() ? requestTimeoutNs : shortReadTimeoutNs(random);
         // Twice the drift is what two clocks may differ by; a little more than that must do.
         readLeaseMarginNs = electionMinNs * driftPerMillion * 9 / 4_000_000 + MS;
         corruptionPolicy = corruptionPolicy(random);
@@ -205,6 +204,11 @@ final class SimSettings
     {
         return random.nextBoolean() ? CorruptionPolicy.ALERT_AND_CONTINUE :
             CorruptionPolicy.values()[random.nextInt(CorruptionPolicy.values().length)];
+    }
+
+    private long shortReadTimeoutNs(final SimRandom random)
+    {
+        return 8 * farNs + random.between(electionMinNs / 8, electionMinNs);
     }
 
     private int maxValueLength(final SimRandom random)
