@@ -2,7 +2,6 @@ package io.ukehi.partition;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -64,7 +63,7 @@ public final class GroupClients implements AutoCloseable
                     directory.equals(context.aeronDirectoryName()))
                 {
                     // Two drivers cannot share a directory.
-                    context.aeronDirectoryName(Path.of(directory) + "-" + NAME + id);
+                    context.aeronDirectoryName(directory.replaceFirst("/+$", "") + "-" + NAME + id);
                 }
                 all.clients.add(UkehiClient.connect(context.groups(first.groups()).groupId(id)));
             }
