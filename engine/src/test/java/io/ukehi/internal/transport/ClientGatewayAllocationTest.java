@@ -77,7 +77,8 @@ class ClientGatewayAllocationTest
                 }
                 allocated += i > WARM_UP ? threads.getCurrentThreadAllocatedBytes() - before : 0;
                 // The client stops reading now and then, so that replies queue up, and then reads them all.
-                while (i % UNREAD == 0 && probe.replyCount < i && 1 == harness.gateway.sessionCount())
+                // The first pause is twice as long, so that the queue does not grow after the warm-up.
+                while (i % UNREAD == 0 && i > UNREAD && probe.replyCount < i && 1 == harness.gateway.sessionCount())
                 {
                     probe.poll();
                     harness.gateway.doWork(harness.nowNs);
