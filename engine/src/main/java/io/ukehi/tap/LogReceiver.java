@@ -152,7 +152,8 @@ final class LogReceiver
         }
         if (log.isOpen())
         {
-            nextIndex = log.position();
+            // A member that was restarted may answer an old request, with a position that this one has passed.
+            nextIndex = Math.max(nextIndex, log.position());
         }
         final StreamReceiver open = log.isOpen() ? log : snapshot;
         if (open.silenceNs(nowNs) > silenceNs)

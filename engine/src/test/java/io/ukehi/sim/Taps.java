@@ -294,8 +294,8 @@ final class Taps
     /** Whether the subscriber has everything. Half a snapshot stays so if all snapshots were lost meanwhile. */
     boolean hasAll()
     {
-        // A far member may never have the newest of the entries that keep sessions alive.
-        wantedIndex = settings.farNs > 0 && wantedIndex > 0 ? wantedIndex : world.invariants().committedIndex();
+        // The subscriber may never have passed the newest of the entries that keep sessions alive.
+        wantedIndex = wantedIndex > 0 ? wantedIndex : world.invariants().committedIndex();
         return !isForeign && (isHalfLoaded ? 0 == world.leader().replica().snapshotIndex() : nextIndex > wantedIndex);
     }
 
