@@ -17,6 +17,7 @@ import io.ukehi.raft.Role;
 final class ReadIndex implements ReadRounds.Listener
 {
     private static final long NONE = 0;
+    private static final int MAX_DOUBLINGS = 4;
 
     private final RaftState state;
     private final RaftListener listener;
@@ -29,6 +30,8 @@ final class ReadIndex implements ReadRounds.Listener
     private long requestId = NONE;
     private long requestTicket;
     private long requestNs;
+    /** Of the patience, until an answer comes in time. The leader's voters may be farther than this node can tell. */
+    private int doublings;
 
     ReadIndex(final RaftState state, final Leadership leadership, final RaftListener listener)
     {
@@ -68,12 +71,12 @@ final class ReadIndex implements ReadRounds.Listener
         }
         if (NONE != requestId)
         {
-            // The leader asks the other voters before it answers, and may have to wait for an earlier round.
-            if (state.nowNs() - requestNs < state.patienceNs(state.leaderId()) + 2 * state.roundTrips.ofVotersNs())
+            if (state.nowNs() - requestNs < patienceNs() << doublings)
             {
                 return 0;
             }
             CoverageMark.READ_INDEX_ASKED_AGAIN.hit();
+            doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }
         requestId = ++lastRequestId;
         requestTicket = lastTicket;
@@ -89,6 +92,12 @@ final class ReadIndex implements ReadRounds.Listener
         return isSent ? 1 : 0;
     }
 
+    /** The leader asks the other voters before it answers, and may have to wait for an earlier round. */
+    private long patienceNs()
+    {
+        return state.patienceNs(state.leaderId()) + 2 * state.roundTrips.ofVotersNs();
+    }
+
     /** The leader answers; the term is this node's, and the sender its leader. Returns false if it is late. */
     boolean onReply(final Message reply)
     {
@@ -98,6 +107,7 @@ final class ReadIndex implements ReadRounds.Listener
             return false;
         }
         requestId = NONE;
+        doublings = state.nowNs() - requestNs < patienceNs() ? 0 : doublings;
         onConfirmed(requestTicket, reply.index, requestNs);
         return true;
     }

@@ -74,4 +74,17 @@ class RoundTripsTest
 
         assertEquals(List.of(), solo.operator.heard);
     }
+
+    @Test
+    void shouldWaitLongerForAReadIndexWhenItHadToAskAgain()
+    {
+        solo.raft.step(Messages.heartbeat(2, 1, 1, 0));
+        final long ticket = solo.raft.askReadIndex();
+        solo.cycle().pass(120 * MS);
+        solo.raft.step(Messages.heartbeat(2, 1, 2, 0));
+        solo.pass(120 * MS);
+        solo.raft.step(Messages.readIndexReply(2, 1, 2, solo.config.incarnation, 1));
+
+        assertEquals(List.of(ticket + ":1"), solo.readIndexes);
+    }
 }
