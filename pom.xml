@@ -17,10 +17,10 @@
     </licenses>
 
     <modules>
-        <module>bom</module>
+        <module>src/bom</module>
         <module>codecs</module>
         <module>engine</module>
-        <module>packages</module>
+        <module>src/packages</module>
         <module>benchmarks</module>
     </modules>
 

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
-    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi</artifactId>
     <packaging>pom</packaging>
     <name>Ukehi packages</name>
@@ -54,7 +54,7 @@
                         <goals><goal>single</goal></goals>
                         <configuration>
                             <appendAssemblyId>false</appendAssemblyId>
-                            <descriptors><descriptor>src/archive.xml</descriptor></descriptors>
+                            <descriptors><descriptor>archive.xml</descriptor></descriptors>
                             <tarLongFileMode>posix</tarLongFileMode>
                         </configuration>
                     </execution>
@@ -70,7 +70,7 @@
                         <phase>package</phase>
                         <goals><goal>jdeb</goal></goals>
                         <configuration>
-                            <controlDir>${project.basedir}/src/deb</controlDir>
+                            <controlDir>${project.basedir}/deb</controlDir>
                             <deb>${project.build.directory}/ukehi_${project.version}_all.deb</deb>
                             <attach>false</attach>
                             <skipPOMs>false</skipPOMs>
@@ -91,16 +91,16 @@
                                     <linkName>/usr/bin/ukehi</linkName><linkTarget>/usr/share/ukehi/bin/ukehi</linkTarget>
                                 </data>
                                 <data>
-                                    <type>file</type><src>${project.basedir}/src/conf/node.properties</src>
+                                    <type>file</type><src>${project.basedir}/../main/dist/node.properties</src>
                                     <conffile>true</conffile>
                                     <mapper><type>perm</type><prefix>/etc/ukehi</prefix></mapper>
                                 </data>
                                 <data>
-                                    <type>file</type><src>${project.basedir}/src/conf/ukehi.service</src>
+                                    <type>file</type><src>${project.basedir}/../main/dist/ukehi.service</src>
                                     <mapper><type>perm</type><prefix>/usr/lib/systemd/system</prefix></mapper>
                                 </data>
                                 <data>
-                                    <type>file</type><src>${project.basedir}/../LICENSE</src>
+                                    <type>file</type><src>${project.basedir}/../../LICENSE</src>
                                     <dst>copyright</dst>
                                     <mapper><type>perm</type><prefix>/usr/share/doc/ukehi</prefix></mapper>
                                 </data>

@@ -4,7 +4,7 @@
 #   LOGS=1    prints the end of what the members said
 set -u
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-tree=$(cd "${CHECKOUT:-$trials/..}" && pwd) || exit 2
+tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
 jar=$(ls "$tree"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1)
 jdk=$(grep -lsE 'JAVA_VERSION="(2[1-9]|[3-9][0-9])' "${JAVA_HOME:-/none}/release" /usr/lib/jvm/*/release | head -n 1)
 jdk=${jdk%/release}

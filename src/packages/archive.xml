@@ -3,16 +3,12 @@
     <id>archive</id>
     <formats><format>tar.gz</format></formats>
     <files>
-        <file><source>../ukehi</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
-        <file><source>../LICENSE</source></file>
+        <file><source>../../ukehi</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
+        <file><source>../../LICENSE</source></file>
     </files>
     <fileSets>
         <fileSet><directory>target/completion</directory><outputDirectory>completion</outputDirectory></fileSet>
-        <fileSet><directory>src/conf</directory><outputDirectory>conf</outputDirectory></fileSet>
-        <fileSet>
-            <directory>../src/main/dist</directory><outputDirectory>conf</outputDirectory>
-            <excludes><exclude>node.properties</exclude></excludes>
-        </fileSet>
+        <fileSet><directory>../main/dist</directory><outputDirectory>conf</outputDirectory></fileSet>
     </fileSets>
     <dependencySets>
         <dependencySet><outputDirectory>lib</outputDirectory><useProjectArtifact>false</useProjectArtifact></dependencySet>
