@@ -19,9 +19,13 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.aeron.Aeron;
 import io.ukehi.internal.ChunksAhead;
 import io.ukehi.internal.DriverDirectory;
+import io.ukehi.internal.ErrorPrinter;
+import io.ukehi.internal.EventHistory;
 import io.ukehi.internal.EventLine;
+import io.ukehi.internal.HelperIdle;
 import io.ukehi.internal.LockedFile;
 import io.ukehi.internal.MemberDriver;
+import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.SettingsFile;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.LeaderLease;
@@ -49,25 +53,22 @@ class ArchitectureTest
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
         "tap", "push",
-        "internal.link", "internal.storage", "internal.segment", "internal.records", "internal.log",
-        "internal.inspection", "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine",
-        "internal.transport", "internal.replica", "internal.media", "internal.driver", "internal.events",
-        "internal.threads", "internal.requests", "internal.streams", "internal.http", "internal.repair",
-        "internal.offline", "internal.trial", "internal.client", "internal.doctor", "internal.process",
-        "internal.options", "internal.store", "internal.push");
+        "internal.aeron", "internal.storage", "internal.segment", "internal.records", "internal.log",
+        "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
+        "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
+        "internal.doctor", "internal.options", "internal.store");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "internal.storage", "internal.segment", "internal.records", "internal.log",
-        "internal.inspection", "internal.snapshot", "internal.raft", "internal.consensus",
-        "internal.push", "internal.statemachine", "internal.transport", "internal.replica", "internal.streams");
+        "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
+        "internal.replica");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
         packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("cli"), packageOf("internal.client"),
-        packageOf("internal.http"), packageOf("internal.driver"), packageOf("internal.events"),
-        packageOf("internal.threads"), packageOf("internal.requests"), packageOf("internal.trial"),
-        packageOf("internal.process"), packageOf("internal.store")};
+        packageOf("internal.http"), packageOf("internal.aeron"), packageOf("internal.trial"),
+        packageOf("internal.options"), packageOf("internal.store")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         .importPackages(BASE);
@@ -83,40 +84,26 @@ class ArchitectureTest
         "internal.records,      'log internal.storage internal.segment internal.raft',   'agrona'",
         "internal.log,          'log internal.storage internal.segment internal.records " +
             "internal.raft',                                                             'agrona'",
-        "internal.inspection,   'log internal.storage internal.segment internal.records " +
-            "internal.log',                                                              'agrona'",
         "internal.snapshot,     'log internal.storage',                                  'agrona'",
         "internal.raft,         'raft',                                                  'agrona'",
         "internal.consensus,    'fencing raft internal.raft',                            'agrona'",
-        "internal.push,         'statemachine',                                          'agrona'",
-        "internal.statemachine, 'raft statemachine internal.push internal.raft codecs.entry', 'agrona'",
-        "internal.link,         '',                                                      'agrona aeron'",
-        "internal.transport,    'internal.link internal.raft codecs',                    'agrona aeron'",
+        "internal.statemachine, 'raft statemachine internal.raft codecs.entry',          'agrona'",
+        "internal.aeron,        '',                                                      'agrona aeron'",
+        "internal.transport,    'internal.aeron internal.raft codecs',                   'agrona aeron'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.records internal.log " +
-            "internal.snapshot internal.push internal.raft internal.consensus internal.statemachine " +
+            "internal.snapshot internal.raft internal.consensus internal.statemachine " +
             "codecs.client codecs.entry', " +
             "'agrona'",
-        "internal.media,        '',                                                      'agrona aeron'",
-        "internal.driver,       'internal.events internal.link internal.media internal.threads " +
-            "internal.transport',                                                        'agrona aeron'",
-        "internal.events,       'internal.raft',                                         'agrona'",
-        "internal.streams,      'codecs.client codecs.entry internal.push internal.raft internal.replica " +
-            "internal.consensus internal.snapshot internal.statemachine',                                   'agrona'",
-        "internal.requests,     'raft codecs.client internal.consensus internal.driver internal.events " +
-            "internal.link internal.raft internal.replica internal.streams internal.transport', 'agrona'",
-        "internal.threads,      'internal.log internal.statemachine',                    'agrona'",
         "internal.http,         'codecs.client',                                         'httpserver prometheus'",
         "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
-        "internal.repair,       'fencing log internal',                                  'agrona'",
         "internal.options,      'client kv partition internal.http',                     'agrona picocli'",
         "internal.store,        'client codecs.client kv push statemachine tap internal.options internal.http', " +
             "'agrona picocli json'",
-        "internal.offline,      'log internal',                                          'agrona picocli'",
+        "internal.offline,      'fencing log internal',                                  'agrona picocli'",
         "internal.doctor,       'node kv internal',                                      'picocli management'",
-        "internal.process,      '',                                                      ''",
         "internal.trial,        'check client codecs.client kv log internal',            'agrona histogram'",
         "push,                  '',                                                      'agrona'",
-        "internal.client,       'push codecs.client internal.link internal.media',       'agrona aeron'",
+        "internal.client,       'push codecs.client internal.aeron',                     'agrona aeron'",
         "client,                'push codecs.client internal.client',                    'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
         "partition,             'client',                                                'agrona'",
@@ -198,8 +185,8 @@ class ArchitectureTest
     void shouldRunThreadsOnlyInNodesClientsAndTheCommandLine()
     {
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
-        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ChunksAhead.class)
-            .and().haveNameNotMatching(".*\\.media\\.DriverThreads.*")
+        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(
+            ChunksAhead.class, HelperIdle.class, NodeThread.class, ErrorPrinter.class)
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))
@@ -208,7 +195,7 @@ class ArchitectureTest
             .orShould().dependOnClassesThat().haveNameMatching("java\\.util\\.Timer.*")
             .orShould().dependOnClassesThat().haveNameMatching("org\\.agrona\\.concurrent\\..*(Runner|IdleStrategy)")
             .check(ENGINE);
-        noClasses().that().resideOutsideOfPackages(THREADED)
+        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(NodeThread.class)
             .should().callConstructorWhere(describe("a thread is made",
                 call -> call.getTargetOwner().isAssignableTo(Thread.class)))
             .check(ENGINE);
@@ -235,10 +222,10 @@ class ArchitectureTest
     {
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
-            packageOf("internal.doctor"), packageOf("internal.driver"), packageOf("internal.events"),
-            packageOf("internal.http"), packageOf("internal.media"), packageOf("internal.process"),
-            packageOf("internal.repair"), packageOf("internal.store"), packageOf("internal.trial"))
-            .and().doNotHaveFullyQualifiedName(EventLine.class.getName())
+            packageOf("internal.doctor"), packageOf("internal.aeron"), packageOf("internal.http"),
+            packageOf("internal.options"), packageOf("internal.offline"), packageOf("internal.store"),
+            packageOf("internal.trial"))
+            .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             // A lease runs in a client, and must know how long it has waited for an answer.
             .and().doNotBelongToAnyOf(LeaderLease.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
@@ -260,16 +247,14 @@ class ArchitectureTest
     {
         // A guard is no part of a node: it lies with what it protects, and has a file of its own there.
         noClasses().that().resideOutsideOfPackages(
-            packageOf("node"), packageOf("cli"), packageOf("internal.doctor"), packageOf("internal.driver"),
-            packageOf("internal.http"), packageOf("internal.inspection"), packageOf("internal.offline"),
-            packageOf("internal.options"), packageOf("internal.process"), packageOf("internal.repair"),
+            packageOf("node"), packageOf("cli"), packageOf("internal.doctor"), packageOf("internal.aeron"),
+            packageOf("internal.http"), packageOf("internal.offline"), packageOf("internal.options"),
             packageOf("internal.storage"), packageOf("internal.trial"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             // Shared memory of media drivers, which nodes and clients launch, and in which a client finds a member's.
             .and().doNotHaveFullyQualifiedName(DriverDirectory.class.getName())
             .and().doNotHaveFullyQualifiedName(LockedFile.class.getName())
             .and().doNotHaveFullyQualifiedName(MemberDriver.class.getName())
-            .and().doNotHaveSimpleName("NamedDirectory")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")
             .orShould().dependOnClassesThat(belongToAnyOf(
@@ -313,8 +298,7 @@ class ArchitectureTest
     {
         noClasses().that().resideOutsideOfPackages(
             BASICS, packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
-            packageOf("internal.driver"), packageOf("internal.media"), packageOf("internal.options"),
-            packageOf("internal.trial"))
+            packageOf("internal.aeron"), packageOf("internal.options"), packageOf("internal.trial"))
             .should().callMethodWhere(describe("the process is asked",
                 call -> call.getTargetOwner().isEquivalentTo(System.class) &&
                     call.getName().matches("getenv|getProperty|getProperties")))

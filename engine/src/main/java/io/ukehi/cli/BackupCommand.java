@@ -2,9 +2,9 @@ package io.ukehi.cli;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.offline.BackupFile;
 import io.ukehi.internal.offline.BackupText;
 import io.ukehi.internal.options.ClusterCommand;
-import io.ukehi.internal.repair.BackupFile;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;

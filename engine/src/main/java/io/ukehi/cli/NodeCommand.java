@@ -1,8 +1,8 @@
 package io.ukehi.cli;
 
 import io.ukehi.internal.EventLine;
-import io.ukehi.internal.process.StopSignal;
-import io.ukehi.internal.process.Supervisor;
+import io.ukehi.internal.options.StopSignal;
+import io.ukehi.internal.options.Supervisor;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;

@@ -7,7 +7,7 @@ import io.ukehi.internal.offline.RestoreCommand;
 import io.ukehi.internal.offline.WalCommand;
 import io.ukehi.internal.options.Arguments;
 import io.ukehi.internal.options.ClusterOptions;
-import io.ukehi.internal.process.StandardOutput;
+import io.ukehi.internal.options.StandardOutput;
 import io.ukehi.internal.store.CasCommand;
 import io.ukehi.internal.store.DeleteCommand;
 import io.ukehi.internal.store.ExportCommand;
@@ -15,8 +15,8 @@ import io.ukehi.internal.store.GetCommand;
 import io.ukehi.internal.store.ImportCommand;
 import io.ukehi.internal.store.PutCommand;
 import io.ukehi.internal.store.ScanCommand;
-import io.ukehi.internal.store.TransactionCommand;
 import io.ukehi.internal.store.TailCommand;
+import io.ukehi.internal.store.TransactionCommand;
 import io.ukehi.internal.store.WatchCommand;
 import io.ukehi.kv.KvException;
 import io.ukehi.log.StorageException;
@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.AutoComplete;
-import picocli.CommandLine.Command;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /** Entry point of the command line: subcommands and error messages. Exit code 0, 1 for a failure, 2 for wrong usage. */
 @Command(

@@ -3,7 +3,7 @@ package io.ukehi.client;
 import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
-import io.ukehi.internal.link.GroupStreams;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.List;
 import java.util.Map;
 

@@ -14,7 +14,7 @@ import io.aeron.driver.MediaDriver;
  */
 public final class DriverSockets
 {
-    final io.ukehi.internal.media.DriverSockets sockets = new io.ukehi.internal.media.DriverSockets();
+    final io.ukehi.internal.aeron.DriverSockets sockets = new io.ukehi.internal.aeron.DriverSockets();
 
     /**
      * Sets up a driver's context before the driver is launched. Endpoints from Aeron's own system properties stay.

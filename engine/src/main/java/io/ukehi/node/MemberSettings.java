@@ -4,7 +4,7 @@ import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
-import io.ukehi.internal.link.GroupStreams;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,23 +1,14 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.LatencyHistogram;
+import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.driver.NetworkException;
-import io.ukehi.internal.driver.NodeAeron;
-import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.replica.ClientPresence;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.requests.ClientService;
-import io.ukehi.internal.requests.EmbeddedAdmin;
-import io.ukehi.internal.requests.EmbeddedQueries;
-import io.ukehi.internal.requests.NodeAdmin;
-import io.ukehi.internal.threads.CommandWatch;
-import io.ukehi.internal.threads.CycleTimes;
-import io.ukehi.internal.threads.InvokedCycle;
-import io.ukehi.internal.threads.WaitForWork;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.DropCounters;

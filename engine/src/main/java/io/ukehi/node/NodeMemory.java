@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.push.Pushes;
 import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.statemachine.Pushes;
 
 /**
  * Divides the memory of the process. What a node needs of the direct memory follows from its settings, and the state

@@ -3,32 +3,23 @@ package io.ukehi.node;
 import io.aeron.Aeron;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.EventHistory;
 import io.ukehi.internal.EventLine;
+import io.ukehi.internal.HelperIdle;
+import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.Sleeper;
 import io.ukehi.internal.Stage;
-import io.ukehi.internal.driver.NetworkException;
-import io.ukehi.internal.driver.NodeAeron;
-import io.ukehi.internal.driver.OwnHost;
-import io.ukehi.internal.driver.SharedDriver;
-import io.ukehi.internal.events.ClusterReporter;
-import io.ukehi.internal.events.ErrorLog;
-import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.OwnHost;
+import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
-import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.log.LogFlusher;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.StageProbe;
-import io.ukehi.internal.requests.EmbeddedAdmin;
-import io.ukehi.internal.requests.EmbeddedQueries;
-import io.ukehi.internal.requests.MemberLinks;
-import io.ukehi.internal.requests.NodeAdmin;
-import io.ukehi.internal.threads.Closing;
-import io.ukehi.internal.threads.CommandWatch;
-import io.ukehi.internal.threads.HelperIdle;
-import io.ukehi.internal.threads.InvokedCycle;
-import io.ukehi.internal.threads.NodeThread;
-import io.ukehi.internal.threads.WaitForWork;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
 import io.ukehi.internal.transport.PeerPublisher;
@@ -268,9 +259,11 @@ final class NodeParts implements AutoCloseable, Closing.Closed
 
     private void start()
     {
-        final HelperIdle flusherIdle = HelperIdle.of(
-            storage.log.flusher(), context.forcePauseNs(), () -> helperSleepNs(HelperIdle.MAX_SLEEP_NS),
-            sleeper::wake);
+        final LogFlusher flusher = storage.log.flusher();
+        final HelperIdle flusherIdle = HelperIdle.ofFlusher(
+            flusher.isBatching(), context.forcePauseNs(), HelperIdle.MIN_SLEEP_NS,
+            () -> helperSleepNs(HelperIdle.MAX_SLEEP_NS), flusher::isWaitedFor, sleeper::wake);
+        flusher.waker(flusherIdle::wake);
         final HelperIdle snapshotsIdle = new HelperIdle(this::snapshotsSleepNs, () -> false, sleeper::wake);
         agent.onBusy(() ->
         {

@@ -1,14 +1,14 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.driver.NetworkException;
-import io.ukehi.internal.driver.SharedDriver;
-import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.NodeThread;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
-import io.ukehi.internal.threads.NodeThread;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

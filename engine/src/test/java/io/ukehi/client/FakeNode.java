@@ -34,7 +34,7 @@ import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedEncoder;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.codecs.client.StatusRequestDecoder;
-import io.ukehi.internal.link.MessageSeal;
+import io.ukehi.internal.aeron.MessageSeal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

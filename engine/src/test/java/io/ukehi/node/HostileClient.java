@@ -21,7 +21,7 @@ import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.FreePorts;
-import io.ukehi.internal.link.MessageSeal;
+import io.ukehi.internal.aeron.MessageSeal;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import java.util.ArrayList;
 import java.util.List;

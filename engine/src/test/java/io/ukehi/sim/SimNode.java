@@ -2,10 +2,10 @@ package io.ukehi.sim;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.consensus.RaftInvariants;
-import io.ukehi.internal.link.DropReason;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.ClusterListener;

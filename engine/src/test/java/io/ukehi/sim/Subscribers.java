@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ukehi.internal.push.Pushes;
+import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.kv.Watches;
 import java.util.ArrayList;
 import java.util.HashMap;

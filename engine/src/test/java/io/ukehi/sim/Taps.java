@@ -3,12 +3,12 @@ package io.ukehi.sim;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.LogSource;
+import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.streams.LogSource;
-import io.ukehi.internal.streams.ReadRate;
-import io.ukehi.internal.streams.SnapshotSource;
-import io.ukehi.internal.streams.StreamSink;
-import io.ukehi.internal.streams.Streams;
+import io.ukehi.internal.replica.StreamSink;
+import io.ukehi.internal.replica.Streams;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -216,7 +216,7 @@ final class Taps
             owners[id] = node.replica();
             streams[id] = new Streams(new Sink(node))
                 .source(SourceKind.LOG, new LogSource(node.replica(), rate))
-                .source(SourceKind.SNAPSHOT, new SnapshotSource(node.replica(), rate));
+                .source(SourceKind.SNAPSHOT, new BackupStream(node.replica(), rate));
         }
         return streams[id];
     }

@@ -1,7 +1,7 @@
 package io.ukehi.internal.client;
 
 import io.aeron.ChannelUri;
-import io.ukehi.internal.link.GroupStreams;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
-import io.ukehi.internal.link.AsyncPublication;
+import io.ukehi.internal.aeron.AsyncPublication;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;

@@ -4,8 +4,8 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.Sleeper;
-import io.ukehi.internal.media.DriverSockets;
-import io.ukehi.internal.media.InvokedDriver;
+import io.ukehi.internal.aeron.DriverSockets;
+import io.ukehi.internal.aeron.InvokedDriver;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentInvoker;
 

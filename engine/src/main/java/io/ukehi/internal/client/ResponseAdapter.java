@@ -17,8 +17,8 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.link.DropReason;
-import io.ukehi.internal.link.Envelope;
+import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.Envelope;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 

@@ -1,8 +1,6 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.WalReader;
 import io.ukehi.internal.records.IdentityFile;
-import io.ukehi.internal.repair.MemberReaddressing;
 import io.ukehi.internal.storage.FileStorage;
 import java.io.IOException;
 import java.util.concurrent.Callable;

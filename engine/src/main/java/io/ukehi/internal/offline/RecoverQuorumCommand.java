@@ -1,10 +1,7 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.WalReader;
-import io.ukehi.internal.inspection.WalReport;
 import io.ukehi.internal.records.ClusterFile;
 import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.repair.QuorumRecovery;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import java.io.IOException;

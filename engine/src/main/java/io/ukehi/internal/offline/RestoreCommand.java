@@ -2,7 +2,6 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.options.Output;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.repair.ClusterRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.WalCopy;
 import io.ukehi.internal.options.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

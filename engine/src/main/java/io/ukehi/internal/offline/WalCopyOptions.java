@@ -1,6 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.WalCopy;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Mixin;

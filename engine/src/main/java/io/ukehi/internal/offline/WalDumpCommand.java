@@ -1,7 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.WalReader;
-import io.ukehi.internal.inspection.WalReport;
 import io.ukehi.internal.options.Output;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.log.WalFault;

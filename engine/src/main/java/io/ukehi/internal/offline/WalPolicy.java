@@ -1,7 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.StartRehearsal;
-import io.ukehi.internal.inspection.WalReport;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.storage.BootId;

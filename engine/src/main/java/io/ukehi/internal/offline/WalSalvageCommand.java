@@ -1,7 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.SegmentReport;
-import io.ukehi.internal.inspection.WalCopy;
 import io.ukehi.internal.options.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

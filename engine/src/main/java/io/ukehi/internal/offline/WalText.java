@@ -1,7 +1,5 @@
 package io.ukehi.internal.offline;
 
-import io.ukehi.internal.inspection.SegmentReport;
-import io.ukehi.internal.inspection.WalReport;
 import io.ukehi.internal.options.Output;
 import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.records.HardStateFile;

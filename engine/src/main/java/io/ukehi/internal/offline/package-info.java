@@ -1,2 +1,2 @@
-/** The commands for a stopped member's data directory: {@code ukehi wal} and others. */
+/** What an operator does to the data directory of a stopped member: inspect, copy, repair and restore it. */
 package io.ukehi.internal.offline;

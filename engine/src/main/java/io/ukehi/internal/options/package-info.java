@@ -1,2 +1,2 @@
-/** What command lines have in common: arguments byte for byte, how to find the cluster, and how to print. */
+/** What the commands have in common: arguments, finding the cluster, output, signals and other processes. */
 package io.ukehi.internal.options;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.push.Pushes;
+import io.ukehi.internal.statemachine.Pushes;
 
 /**
  * Limits of clients' sessions. The leader writes its own limits into the entry that opens a session, so that all

@@ -4,7 +4,6 @@ import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.TimerEntryDecoder;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.push.Pushes;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;

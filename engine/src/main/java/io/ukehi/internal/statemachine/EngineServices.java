@@ -1,6 +1,5 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.push.Pushes;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.Services;
 import org.agrona.DirectBuffer;

@@ -7,7 +7,6 @@ import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionKeepAliveEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.push.Pushes;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import org.agrona.DirectBuffer;

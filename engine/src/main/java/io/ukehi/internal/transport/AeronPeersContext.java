@@ -5,7 +5,7 @@ import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.aeron.logbuffer.FrameDescriptor;
-import io.ukehi.internal.link.GroupStreams;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.Locale;
 import org.agrona.BitUtil;
 

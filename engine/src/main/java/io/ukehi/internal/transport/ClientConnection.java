@@ -3,7 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Stage;
-import io.ukehi.internal.link.AsyncPublication;
+import io.ukehi.internal.aeron.AsyncPublication;
 import org.agrona.DirectBuffer;
 
 /**

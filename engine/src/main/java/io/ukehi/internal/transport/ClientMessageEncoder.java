@@ -18,7 +18,7 @@ import io.ukehi.codecs.client.SessionOpenedEncoder;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
-import io.ukehi.internal.link.MessageSeal;
+import io.ukehi.internal.aeron.MessageSeal;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;

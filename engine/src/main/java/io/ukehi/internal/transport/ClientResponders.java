@@ -2,8 +2,8 @@ package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.link.AsyncPublication;
-import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.DropReason;
 import org.agrona.CloseHelper;
 
 /**

@@ -2,7 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.ukehi.internal.link.GroupStreams;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.regex.Pattern;
 
 /**

@@ -1,6 +1,6 @@
 package io.ukehi.internal.transport;
 
-import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.aeron.DropReason;
 import java.util.function.Consumer;
 
 /**

@@ -2,7 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
-import io.ukehi.internal.link.AsyncPublication;
+import io.ukehi.internal.aeron.AsyncPublication;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

@@ -15,7 +15,7 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
-import io.ukehi.internal.link.MessageSeal;
+import io.ukehi.internal.aeron.MessageSeal;
 import java.nio.ByteOrder;
 import java.util.Random;
 import org.agrona.BitUtil;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.Consistency;
-import io.ukehi.internal.push.PushReader;
-import io.ukehi.internal.push.Pushes;
+import io.ukehi.internal.statemachine.PushReader;
+import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachineException;
 import java.util.List;

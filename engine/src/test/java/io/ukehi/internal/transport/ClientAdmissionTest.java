@@ -5,7 +5,7 @@ import static io.ukehi.internal.transport.ClientGatewayHarness.SESSION_TIMEOUT_N
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.aeron.DropReason;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.link.DropReason;
+import io.ukehi.internal.aeron.DropReason;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

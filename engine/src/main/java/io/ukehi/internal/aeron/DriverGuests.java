@@ -1,0 +1,94 @@
+package io.ukehi.internal.aeron;
+
+import io.aeron.status.HeartbeatTimestamp;
+import java.util.concurrent.TimeUnit;
+import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.status.CountersReader;
+
+/**
+ * Which Aeron clients other than the node's use its media driver, for example applications that reach the node by IPC.
+ * Some wake the node when it sleeps ({@link io.ukehi.internal.Doorbell}). For the others, a duty cycle that runs the
+ * driver has to keep looking. Owned by that thread; times in nanoseconds.
+ */
+public final class DriverGuests
+{
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final CountersReader counters;
+    private final long ownClientId;
+    /** Ids of clients that have rung. */
+    private LongHashSet ringing = new LongHashSet();
+    private LongHashSet before = new LongHashSet();
+    private boolean areSilent;
+    private long nextCountNs;
+
+    /** @param ownClientId id of the node's Aeron client. */
+    public DriverGuests(final CountersReader counters, final long ownClientId, final long nowNs)
+    {
+        this.counters = counters;
+        this.ownClientId = ownClientId;
+        nextCountNs = nowNs;
+    }
+
+    /** The driver has got a command, perhaps from a new client. */
+    public void onCommand(final long nowNs)
+    {
+        areSilent = true;
+        nextCountNs = nowNs + INTERVAL_NS;
+    }
+
+    /** A client has rung. */
+    public void onRing(final long clientId)
+    {
+        ringing.add(clientId);
+    }
+
+    /** Whether there are clients that ring. */
+    public boolean areRinging()
+    {
+        return !ringing.isEmpty();
+    }
+
+    /** Whether there are clients that do not ring, or may be. */
+    public boolean areSilent(final long nowNs)
+    {
+        if (nowNs - nextCountNs >= 0)
+        {
+            nextCountNs = nowNs + INTERVAL_NS;
+            count();
+        }
+        return areSilent;
+    }
+
+    /** The driver has a heartbeat counter for each client. Forgets those that have gone. */
+    private void count()
+    {
+        final LongHashSet known = ringing;
+        ringing = before;
+        before = known;
+        ringing.clear();
+        areSilent = false;
+        for (int id = 0; id <= counters.maxCounterId(); id++)
+        {
+            final int state = counters.getCounterState(id);
+            if (CountersReader.RECORD_UNUSED == state)
+            {
+                break;
+            }
+            if (CountersReader.RECORD_ALLOCATED == state &&
+                HeartbeatTimestamp.HEARTBEAT_TYPE_ID == counters.getCounterTypeId(id))
+            {
+                final long clientId = counters.metaDataBuffer().getLong(CountersReader.metaDataOffset(id) +
+                    CountersReader.KEY_OFFSET + HeartbeatTimestamp.REGISTRATION_ID_OFFSET);
+                if (known.contains(clientId))
+                {
+                    ringing.add(clientId);
+                }
+                else if (clientId != ownClientId)
+                {
+                    areSilent = true;
+                }
+            }
+        }
+    }
+}

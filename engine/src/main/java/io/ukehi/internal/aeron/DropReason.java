@@ -1,0 +1,50 @@
+package io.ukehi.internal.aeron;
+
+/**
+ * Why a message was dropped, in the order of the checks; only {@link #MALFORMED} is checked in the header and in the
+ * block. The last three concern clients only. A message is counted once, under the first reason that applies.
+ */
+public enum DropReason
+{
+    /** The message ends before its header, its block, or the data that it announces. */
+    TOO_SHORT,
+
+    /** Of another schema: a client's message at a peer port, or the reverse. */
+    WRONG_SCHEMA,
+
+    /** Version 0, or a later major version of the schema. */
+    UNSUPPORTED_VERSION,
+
+    /** A message of the schema that this node does not know: its sender is newer. */
+    UNKNOWN_TEMPLATE,
+
+    /** The checksum is wrong, because the message is damaged. */
+    BAD_CHECKSUM,
+
+    /** From another cluster. */
+    WRONG_CLUSTER,
+
+    /** Of another Raft group. */
+    WRONG_GROUP,
+
+    /** For another node. */
+    WRONG_ADDRESSEE,
+
+    /**
+     * From a node that is no member and has not introduced itself; from this node's own id; or from a process of
+     * another cluster or another life than the known one of that member.
+     */
+    UNKNOWN_SENDER,
+
+    /** Not damaged, but invalid: a block too short for its version, an unknown value, bytes left over. */
+    MALFORMED,
+
+    /** From a client that is not connected, so an answer is impossible. */
+    UNKNOWN_SESSION,
+
+    /** Names a response channel that is not allowed, or that the driver does not open. */
+    REFUSED_CHANNEL,
+
+    /** Comes from a client without a connection, and all publications for such clients are in use. */
+    NO_ROOM_TO_ANSWER
+}

@@ -1,0 +1,220 @@
+package io.ukehi.internal.aeron;
+
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * A socket for receiving. The driver reads a busy one in every cycle, and a silent one, such as a follower's for
+ * clients, every 20 us.
+ * <p>
+ * Aeron's driver takes one datagram from a socket in each cycle. If small ones come faster, the socket's buffer
+ * overflows and they are lost. So this class reads on until the socket is empty, up to a limit, unless there is usually
+ * {@link SecondLook only one}.
+ */
+final class ReceiveEndpoint extends ReceiveChannelEndpoint
+{
+    private static final int SILENCE_SHIFT = 10;
+    private static final long MAX_INTERVAL_NS = 20_000;
+    private static final int MAX_DATAGRAMS = 64;
+
+    private final DriverSockets sockets;
+    private final CachedNanoClock clock;
+    private final ReadPace pace;
+    private final SecondLook secondLook = new SecondLook();
+    private final AtomicCounter bytesReceived;
+    private final UnsafeBuffer run = new UnsafeBuffer(0, 0);
+    private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+    /** Whether one read may return several datagrams. */
+    private boolean isJoining;
+
+    ReceiveEndpoint(
+        final UdpChannel channel,
+        final DataPacketDispatcher dispatcher,
+        final AtomicCounter statusIndicator,
+        final MediaDriver.Context context,
+        final DriverSockets sockets)
+    {
+        super(channel, dispatcher, statusIndicator, context);
+        this.sockets = sockets;
+        clock = context.receiverCachedNanoClock();
+        pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+        bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+    }
+
+    @Override
+    public void openDatagramChannel(final AtomicCounter statusIndicator)
+    {
+        super.openDatagramChannel(statusIndicator);
+        sockets.onOpen(receiveDatagramChannel, pace);
+        isJoining = sockets.isOffloading() && UdpOffload.join(receiveDatagramChannel);
+    }
+
+    @Override
+    public void close()
+    {
+        super.close();
+        sockets.onClose();
+    }
+
+    /** Receiver's thread. */
+    @Override
+    public InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        final long nowNs = clock.nanoTime();
+        if (!sockets.isReading() || !pace.isDue(nowNs))
+        {
+            return null;
+        }
+        final InetSocketAddress from = super.receive(buffer);
+        pace.onRead(nowNs, null != from);
+        return from;
+    }
+
+    /**
+     * Receiver's thread, for a datagram that its cycle has read. The buffer is free after the datagram was dispatched.
+     */
+    @Override
+    public int onDataPacket(
+        final DataHeaderFlyweight firstHeader,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress from,
+        final int transportIndex)
+    {
+        sockets.onIdleWork(dispatch(buffer, length, from, transportIndex));
+        if (secondLook.isWorthIt())
+        {
+            takeMore(buffer, transportIndex);
+        }
+        return length;
+    }
+
+    @Override
+    public void onSetupMessage(
+        final SetupFlyweight firstHeader,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress from,
+        final int transportIndex)
+    {
+        dispatch(buffer, length, from, transportIndex);
+    }
+
+    @Override
+    public void onRttMeasurement(
+        final RttMeasurementFlyweight firstHeader,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress from,
+        final int transportIndex)
+    {
+        dispatch(buffer, length, from, transportIndex);
+    }
+
+    /** Receiver's thread. */
+    @Override
+    public void sendStatusMessage(
+        final ImageConnection[] controlAddresses,
+        final int sessionId,
+        final int streamId,
+        final int termId,
+        final int termOffset,
+        final int windowLength,
+        final short flags)
+    {
+        final long position = (long)termId << Integer.SIZE | termOffset;
+        if (!sockets.onStatusMessage(sessionId, streamId, position, windowLength, flags, clock.nanoTime()))
+        {
+            super.sendStatusMessage(
+                controlAddresses, sessionId, streamId, termId, termOffset, windowLength, flags);
+        }
+    }
+
+    private void takeMore(final UnsafeBuffer buffer, final int transportIndex)
+    {
+        final ByteBuffer datagram = buffer.byteBuffer();
+        long total = 0;
+        for (int i = 1; i < MAX_DATAGRAMS; i++)
+        {
+            final InetSocketAddress nextFrom = super.receive(datagram);
+            if (null == nextFrom)
+            {
+                break;
+            }
+            total += datagram.position();
+            receiveHook(buffer, datagram.position(), nextFrom);
+            // The driver counts only the first datagram, which may be a heartbeat.
+            if (dispatch(buffer, datagram.position(), nextFrom, transportIndex) < datagram.position())
+            {
+                sockets.onUncountedWork();
+            }
+        }
+        secondLook.onLook(total > 0);
+        if (total > 0)
+        {
+            bytesReceived.getAndAddRelease(total);
+        }
+    }
+
+    /**
+     * Takes one datagram, or several that were joined. Other frames than data come a few times a second at most.
+     *
+     * @return the length of the heartbeats among them, from which nothing follows.
+     */
+    private int dispatch(
+        final UnsafeBuffer buffer, final int length, final InetSocketAddress from, final int transportIndex)
+    {
+        int idleLength = 0;
+        int runLength;
+        for (int at = 0; at < length; at += runLength)
+        {
+            runLength = isJoining ? FrameRun.length(buffer, at, length) : length;
+            run.wrap(buffer, at, runLength);
+            if (!isValidFrame(run, runLength))
+            {
+                continue;
+            }
+            header.wrap(run, 0, runLength);
+            switch (header.headerType())
+            {
+                case HeaderFlyweight.HDR_TYPE_DATA, HeaderFlyweight.HDR_TYPE_PAD ->
+                {
+                    if (0 == header.frameLength())
+                    {
+                        idleLength += runLength;
+                    }
+                    else
+                    {
+                        sockets.onStream(header.streamId());
+                    }
+                    super.onDataPacket(header, run, runLength, from, transportIndex);
+                }
+                case HeaderFlyweight.HDR_TYPE_SETUP ->
+                {
+                    sockets.onSetup();
+                    super.onSetupMessage(new SetupFlyweight(run), run, runLength, from, transportIndex);
+                }
+                case HeaderFlyweight.HDR_TYPE_RTTM ->
+                    super.onRttMeasurement(new RttMeasurementFlyweight(run), run, runLength, from, transportIndex);
+                default ->
+                {
+                    // No such frame is sent to a receiver.
+                }
+            }
+        }
+        return idleLength;
+    }
+}

@@ -1,0 +1,173 @@
+package io.ukehi.internal.aeron;
+
+import io.aeron.driver.DriverConductorProxy;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.NotYetConnectedException;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * A socket for sending. It receives only status messages, which open the window, and requests for retransmission. The
+ * former come after a part of the window was sent, the latter at least 100 us after a loss. So the driver reads it
+ * often while much is sent, and a few thousand times a second otherwise.
+ */
+final class SendEndpoint extends SendChannelEndpoint
+{
+    private static final int SILENCE_SHIFT = 4;
+    private static final long MAX_INTERVAL_NS = 200_000;
+
+    /** A receiver sends a status message after a quarter of its window, which is 128 KiB by default. */
+    private static final int BUSY_LENGTH = 32 * 1024;
+    private static final long BUSY_INTERVAL_NS = 10_000;
+
+    private final DriverSockets sockets;
+    private final CachedNanoClock clock;
+    private final ReadPace pace;
+    /** Null if each datagram takes a system call of its own. */
+    private GatheringSocket gathering;
+    private int sentLength;
+
+    SendEndpoint(
+        final UdpChannel channel,
+        final AtomicCounter statusIndicator,
+        final MediaDriver.Context context,
+        final DriverSockets sockets)
+    {
+        super(channel, statusIndicator, context);
+        this.sockets = sockets;
+        clock = context.senderCachedNanoClock();
+        pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+    }
+
+    @Override
+    public void openDatagramChannel(final AtomicCounter statusIndicator)
+    {
+        super.openDatagramChannel(statusIndicator);
+        sockets.onOpen(receiveDatagramChannel, pace);
+        if (sockets.isInvoked() && sendDatagramChannel.isConnected() && !udpChannel().isChannelSendTimestampEnabled())
+        {
+            gathering = new GatheringSocket(new Connected(), sockets::onWaiting);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        sockets.onClose(gathering);
+        super.close();
+        sockets.onClose();
+    }
+
+    @Override
+    public int send(final ByteBuffer buffer)
+    {
+        final boolean isHeartbeat = DataHeaderFlyweight.HEADER_LENGTH == buffer.remaining() &&
+            0 == buffer.getInt(buffer.position() + HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET);
+        if (!isHeartbeat)
+        {
+            return write(buffer);
+        }
+        final int length = isLeftOut(buffer) ? DataHeaderFlyweight.HEADER_LENGTH : write(buffer);
+        sockets.onIdleWork(length);
+        return length;
+    }
+
+    private int write(final ByteBuffer buffer)
+    {
+        final int length = null == gathering ? super.send(buffer) : gathering.send(buffer);
+        sentLength += length;
+        if (sentLength >= BUSY_LENGTH)
+        {
+            sentLength = 0;
+            pace.hurry(BUSY_INTERVAL_NS);
+        }
+        return length;
+    }
+
+    /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
+    private boolean isLeftOut(final ByteBuffer buffer)
+    {
+        final int at = buffer.position();
+        // Only compared with those before, so the order of the bytes does not matter.
+        final long termId = buffer.getInt(at + DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
+        final int termOffset = buffer.getInt(at + DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET);
+        return sockets.onHeartbeat(
+            buffer.getInt(at + DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET),
+            buffer.getInt(at + DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET),
+            termId << Integer.SIZE | termOffset & 0xFFFF_FFFFL,
+            buffer.get(at + HeaderFlyweight.FLAGS_FIELD_OFFSET),
+            clock.nanoTime());
+    }
+
+    @Override
+    public void onStatusMessage(
+        final StatusMessageFlyweight message,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress from,
+        final DriverConductorProxy conductor)
+    {
+        sockets.onStream(message.streamId());
+        super.onStatusMessage(message, buffer, length, from, conductor);
+    }
+
+    /**
+     * Sender's thread. Once it finds a datagram, it reads until the socket is empty. It also does so in cycles that
+     * only send, because under load the driver reads here only after the first cycle.
+     */
+    @Override
+    public InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        final long nowNs = clock.nanoTime();
+        if (!pace.isDue(nowNs))
+        {
+            return null;
+        }
+        final InetSocketAddress from = super.receive(buffer);
+        pace.onRead(nowNs, null != from);
+        return from;
+    }
+
+    /** Aeron's own method does not tell a full socket from one that refuses. */
+    private final class Connected implements GatheringSocket.Socket
+    {
+        @Override
+        public int write(final ByteBuffer bytes) throws IOException
+        {
+            try
+            {
+                final int length = sendDatagramChannel.write(bytes);
+                if (0 == length)
+                {
+                    sockets.comeBackSoon();
+                }
+                return length;
+            }
+            catch (final NotYetConnectedException ex)
+            {
+                throw new IOException("the socket could not connect to the host's new address", ex);
+            }
+        }
+
+        @Override
+        public boolean split(final int length)
+        {
+            return sockets.isOffloading() && UdpOffload.split(sendDatagramChannel, length);
+        }
+
+        @Override
+        public void onRefused(final IOException reason)
+        {
+            onSendError(reason, connectAddress, errorHandler);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.ukehi.internal.aeron;
+
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.ukehi.internal.DriverDirectory;
+import org.agrona.BitUtil;
+import org.agrona.ErrorHandler;
+
+/**
+ * Computes the shared memory that a node's media driver may need. Aeron allocates counters and error logs at once, and
+ * the terms of its streams as they are used. The operating system kills a process that writes to full shared memory, so
+ * the node checks the need at its start.
+ */
+public final class SharedMemory
+{
+    private static final long MEBIBYTE = 1 << 20;
+
+    private static final int PEERS_WHEN_JOINING = 2;
+
+    /** Enough for some clients with long commands. Most clients need less than 1 MiB. */
+    private static final long CLIENTS_LENGTH = 24 * MEBIBYTE;
+
+    /** Number of Aeron's counters for a client's streams at the node. */
+    private static final int COUNTERS_PER_CLIENT = 16;
+    private static final int COUNTERS_PER_NODE = 2048;
+    private static final int COUNTER_LENGTH = 128;
+
+    private SharedMemory()
+    {
+    }
+
+    /** Makes the driver's file of counters as long as the node's clients need, unless Aeron's own property is set. */
+    static MediaDriver.Context limit(final MediaDriver.Context driver, final int sessionLimit)
+    {
+        if (null != System.getProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME))
+        {
+            return driver;
+        }
+        final long counters = COUNTERS_PER_NODE + (long)COUNTERS_PER_CLIENT * sessionLimit;
+        return driver.counterValuesBufferLength(Math.clamp(
+            BitUtil.findNextPositivePowerOfTwo(COUNTER_LENGTH * counters),
+            Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN, Configuration.COUNTERS_VALUES_BUFFER_LENGTH_DEFAULT));
+    }
+
+    /**
+     * Greatest length of the files of a node's own driver.
+     *
+     * @param lengthPerPeer greatest length of the streams to and from a peer.
+     */
+    public static long neededLength(final DriverSettings settings, final long lengthPerPeer)
+    {
+        final MediaDriver.Context driver = limit(new MediaDriver.Context(), settings.sessionLimit());
+        final int peers = settings.isJoining() ? PEERS_WHEN_JOINING : settings.peerCount();
+        // A counter's name and key take four times as much as its value.
+        return 5L * driver.counterValuesBufferLength() + driver.errorBufferLength() + driver.lossReportBufferLength() +
+            driver.conductorBufferLength() + driver.toClientsBufferLength() + CLIENTS_LENGTH + peers * lengthPerPeer;
+    }
+
+    /**
+     * Reserves the directory of the node's own driver, and removes those of processes that have ended. Warns if there
+     * is too little room.
+     *
+     * @param name          wanted directory.
+     * @param lengthPerPeer as {@link #neededLength}.
+     * @return to be closed after the driver; null if the driver or its directory belongs to the application.
+     */
+    public static DriverDirectory take(
+        final DriverSettings settings, final String name, final long lengthPerPeer, final ErrorHandler errors)
+    {
+        if (settings.isExternal())
+        {
+            return null;
+        }
+        final long neededLength = neededLength(settings, lengthPerPeer);
+        final DriverDirectory directory =
+            DriverDirectory.isOurs(name) ? DriverDirectory.open(name, neededLength) : null;
+        final long usableLength = DriverDirectory.usableLength(name);
+        final String takenName = null == directory ? name : directory.name();
+        if (usableLength < neededLength)
+        {
+            errors.onError(new IllegalStateException("member " + settings.memberId() + " may come to need " +
+                neededLength / MEBIBYTE + " MiB for its media driver, and at " + name + " are " +
+                usableLength / MEBIBYTE + " MiB free. " + (takenName.startsWith(name) ?
+                "It ends when they are used up." :
+                "So the driver's files are in " + takenName + ", which may be slower.") +
+                " Give a container more shared memory (--shm-size), or lower ukehi.max.command.length"));
+        }
+        return directory;
+    }
+}

@@ -1,0 +1,112 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.snapshot.SnapshotException;
+import org.agrona.DirectBuffer;
+
+/**
+ * The state machine's records of the newest snapshot, from the first one on, for subscribers whose commands are no
+ * longer in the log. The position is the index of the snapshot, and stays. A piece of data has any number of records:
+ * <pre>
+ *   0        4
+ *  +--------+-------- - -+
+ *  | length |   bytes    |   next record
+ *  +--------+-------- - -+
+ * </pre>
+ * Duty-cycle thread.
+ */
+public final class BackupStream implements StreamSource
+{
+    /** Most subscriptions at a time, because each has files open and holds data in memory. */
+    static final int LIMIT = 4;
+
+    private final Replica replica;
+    private final ReadRate rate;
+    private int count;
+
+    public BackupStream(final Replica replica, final ReadRate rate)
+    {
+        this.replica = replica;
+        this.rate = rate;
+    }
+
+    @Override
+    public StreamCode onSubscribe(
+        final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length > 0)
+        {
+            return StreamCode.UNSUPPORTED;
+        }
+        final StateRecords records = count < LIMIT ? replica.readSnapshot() : null;
+        if (null == records)
+        {
+            return count < LIMIT && 0 == replica.snapshotIndex() ? StreamCode.POSITION_GONE : StreamCode.TOO_MANY;
+        }
+        count++;
+        subscription.position(records.index());
+        subscription.state(records);
+        return StreamCode.DATA;
+    }
+
+    @Override
+    public boolean poll(final StreamSubscription subscription, final long nowNs)
+    {
+        final StateRecords records = (StateRecords)subscription.state();
+        if (!subscription.hasCredit())
+        {
+            return false;
+        }
+        if (0 == records.length() && !records.isEnded() && !read(subscription, records, nowNs))
+        {
+            return false;
+        }
+        if (records.length() > 0)
+        {
+            if (!subscription.send(records.index(), records.buffer(), 0, records.length()))
+            {
+                return false;
+            }
+            records.clear();
+        }
+        if (records.isEnded())
+        {
+            CoverageMark.SNAPSHOT_SENT_TO_SUBSCRIBER.hit();
+            subscription.end(StreamCode.ENDED, records.index());
+        }
+        return !records.isEnded();
+    }
+
+    private boolean read(final StreamSubscription subscription, final StateRecords records, final long nowNs)
+    {
+        if (!rate.isOpen(subscription, nowNs))
+        {
+            return false;
+        }
+        try
+        {
+            if (records.read())
+            {
+                rate.use(records.length());
+                return true;
+            }
+        }
+        catch (final SnapshotException damaged)
+        {
+            // The member lives without this snapshot. The subscriber asks another one.
+            subscription.end(StreamCode.POSITION_GONE, 0);
+            return false;
+        }
+        // The helper thread reads ahead.
+        subscription.holdUp();
+        return false;
+    }
+
+    @Override
+    public void onClosed(final StreamSubscription subscription)
+    {
+        ((StateRecords)subscription.state()).close();
+        count--;
+    }
+}

@@ -1,0 +1,218 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.codecs.client.LogRecordEncoder;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.statemachine.UnappliedCommands;
+import java.nio.ByteOrder;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * The commands that this member has applied, each once, in the order of the log. A position is an index; 0 means the
+ * next command that is applied.
+ * <p>
+ * A subscriber that has all gets new commands in the cycle in which they are applied. One that is behind reads older
+ * entries, as a follower does that is behind, but all such subscribers together only at a limited rate, so that the
+ * member has time for its work. Duty-cycle thread; allocates when a client subscribes, and for a command that is longer
+ * than all before.
+ */
+public final class LogSource implements StreamSource
+{
+    /** Older entries that may be read for each new one, so that a subscriber catches up however fast the log grows. */
+    private static final int CATCH_UP_FACTOR = 2;
+    private static final long MAX_SHARE = 10_000;
+
+    /** Bytes of the log that are read at once. */
+    private static final int RUN_LENGTH = 64 * 1024;
+
+    private static final int SESSION_ID_OFFSET = CommandEntryDecoder.sessionIdEncodingOffset();
+    private static final int SEQUENCE_OFFSET = CommandEntryDecoder.correlationIdEncodingOffset();
+
+    private final Replica replica;
+    private final RaftLog log;
+    private final UnappliedCommands unapplied;
+    private final ReadRate rate;
+    private final ExpandableArrayBuffer records = new ExpandableArrayBuffer(2 * StreamSubscription.MAX_LENGTH);
+    private final LogRecordEncoder record = new LogRecordEncoder();
+
+    /** What belongs to one subscription. */
+    private static final class Reader
+    {
+        final EntryCursor cursor;
+        final EndCheck end = new EndCheck();
+        /** Whether it had all when it was polled last. */
+        boolean isLive;
+        /** Entries that the subscriber may read even if the rate is used up. */
+        long share;
+        private long appliedBefore;
+
+        Reader(final EntryCursor cursor, final long applied)
+        {
+            this.cursor = cursor;
+            this.appliedBefore = applied;
+        }
+
+        void onApplied(final long applied)
+        {
+            share = Math.min(MAX_SHARE, share + CATCH_UP_FACTOR * (applied - appliedBefore));
+            appliedBefore = applied;
+        }
+    }
+
+    /** @param rate at which older entries are read. */
+    public LogSource(final Replica replica, final ReadRate rate)
+    {
+        this.replica = replica;
+        this.log = replica.log();
+        this.unapplied = replica.unapplied();
+        this.rate = rate;
+    }
+
+    @Override
+    public StreamCode onSubscribe(
+        final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length > 0)
+        {
+            return StreamCode.UNSUPPORTED;
+        }
+        subscription.state(new Reader(log.newCursor(), replica.appliedIndex()));
+        return StreamCode.DATA;
+    }
+
+    @Override
+    public boolean poll(final StreamSubscription subscription, final long nowNs)
+    {
+        final Reader reader = (Reader)subscription.state();
+        final long applied = replica.appliedIndex();
+        reader.onApplied(applied);
+        if (0 == subscription.position() && !replica.isRecovering())
+        {
+            subscription.position(applied + 1);
+        }
+        final long from = subscription.position();
+        if (from - 1 > applied)
+        {
+            reader.end.refuseIfCurrent(replica, subscription, Math.min(log.firstIndex(), applied + 1));
+        }
+        if (from > applied || 0 == from)
+        {
+            reader.isLive = true;
+            return false;
+        }
+        final long first = Math.max(log.firstIndex(), unapplied.completeFrom());
+        if (from < first)
+        {
+            CoverageMark.SUBSCRIBER_BEHIND_THE_LOG.hit();
+            subscription.end(StreamCode.POSITION_GONE, first);
+            return false;
+        }
+        final boolean isFree = reader.isLive || reader.share > 0;
+        if (!subscription.hasCredit() || !isFree && !rate.isOpen(subscription, nowNs))
+        {
+            return false;
+        }
+        final int length = log.read(from, applied, RUN_LENGTH, reader.cursor);
+        if (length <= 0)
+        {
+            // A damaged entry is repaired from another member.
+            return false;
+        }
+        if (!isFree)
+        {
+            rate.use(length);
+        }
+        else if (!reader.isLive)
+        {
+            reader.share -= reader.cursor.count();
+        }
+        final boolean isSent = send(subscription, reader.cursor, from + reader.cursor.count());
+        reader.isLive &= isSent && subscription.position() > applied;
+        return isSent;
+    }
+
+    /** Sends the commands of a run, as many in a message as fit. Returns whether all are sent. */
+    private boolean send(final StreamSubscription subscription, final EntryCursor run, final long after)
+    {
+        int length = 0;
+        while (run.next())
+        {
+            if (!isCommand(run.type()))
+            {
+                continue;
+            }
+            if (unapplied.contains(run.index()))
+            {
+                CoverageMark.UNAPPLIED_LEFT_OUT.hit();
+                continue;
+            }
+            final int recordLength = BitUtil.align(
+                LogRecordEncoder.BLOCK_LENGTH + run.payloadLength() - headLength(run.type()), Long.BYTES);
+            if (length > 0 && length + recordLength > subscription.room())
+            {
+                if (!subscription.send(run.index(), records, 0, length))
+                {
+                    return false;
+                }
+                length = 0;
+            }
+            put(run, length, recordLength);
+            length += recordLength;
+        }
+        if (length > 0)
+        {
+            return subscription.send(after, records, 0, length);
+        }
+        if (subscription.isHalfSent())
+        {
+            // The run has ended before the unfinished command, at a damaged entry.
+            return false;
+        }
+        subscription.position(after);
+        return true;
+    }
+
+    private static boolean isCommand(final int type)
+    {
+        return EntryType.SESSION_COMMAND == type || EntryType.COMMAND == type || EntryType.BARE_COMMAND == type;
+    }
+
+    /** Bytes of a payload before the user's. */
+    private static int headLength(final int type)
+    {
+        return switch (type)
+        {
+            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
+            case EntryType.COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
+            default -> 0;
+        };
+    }
+
+    private void put(final EntryCursor entry, final int at, final int recordLength)
+    {
+        final int headLength = headLength(entry.type());
+        final int length = entry.payloadLength() - headLength;
+        final int payload = entry.payloadOffset();
+        records.checkLimit(at + recordLength);
+        records.putLong(at + recordLength - Long.BYTES, 0);
+        record.wrap(records, at)
+            .index(entry.index())
+            .term(entry.term())
+            .token(entry.token())
+            .clusterTimeNs(entry.clusterTimeNs())
+            .sessionId(
+                0 == headLength ? 0 : entry.buffer().getLong(payload + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN))
+            .sequence(
+                0 == headLength ? 0 : entry.buffer().getLong(payload + SEQUENCE_OFFSET, ByteOrder.LITTLE_ENDIAN))
+            .length(length)
+            .reserved(0);
+        records.putBytes(at + LogRecordEncoder.BLOCK_LENGTH, entry.buffer(), payload + headLength, length);
+    }
+}

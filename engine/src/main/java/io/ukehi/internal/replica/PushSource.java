@@ -1,0 +1,247 @@
+package io.ukehi.internal.replica;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.ukehi.codecs.client.PushRecordEncoder;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.statemachine.PushReader;
+import io.ukehi.internal.statemachine.PushSearch;
+import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.SessionState;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The messages of the state machine to a session, or of a topic. A position is the number of a message; 0 means the
+ * next one that is sent. What the client sends with its Subscribe says which messages it wants:
+ * <pre>
+ *   0        4               8            16
+ *  +--------+---------------+------------+-------- - -+
+ *  |  kind  | filter offset |     id     |   filter   |
+ *  |  i32   |      i32      |    i64     |            |
+ *  +--------+---------------+------------+-------- - -+
+ *
+ *   kind 1  to the session with this id, which must be the client's own
+ *        2  of the topic with this id
+ *        3  none: the position is an index of the log. The node ends the subscription with the number of the first
+ *           message of the topic that this entry or a later one has caused; or, as a position that is gone, with the
+ *           index from which on it has all messages
+ *        4  as 2, and each piece ends with a record of progress: it has the number 0, and all wanted messages from
+ *           before its index are sent. So the client knows where an entry's messages end, and how far a quiet filter is
+ * </pre>
+ * Only messages that have the filter's bytes at its offset are sent. Duty-cycle thread; allocates when a client
+ * subscribes, and for a message that is longer than all before.
+ */
+public final class PushSource implements StreamSource
+{
+    private static final int SESSION = 1;
+    private static final int TOPIC = 2;
+    private static final int TOPIC_AT_INDEX = 3;
+    private static final int TOPIC_WITH_PROGRESS = 4;
+    private static final int FILTER_OFFSET = 16;
+    /** Longest filter in bytes. */
+    private static final int MAX_FILTER_LENGTH = 8192;
+
+    private final Replica replica;
+    private final Pushes pushes;
+    private final ExpandableArrayBuffer records = new ExpandableArrayBuffer(2 * StreamSubscription.MAX_LENGTH);
+    private final PushRecordEncoder record = new PushRecordEncoder();
+
+    public PushSource(final Replica replica)
+    {
+        this.replica = replica;
+        this.pushes = replica.pushes();
+    }
+
+    /** What a subscription wants. */
+    private static final class Wanted
+    {
+        final int kind;
+        final long id;
+        final int filterOffset;
+        final DirectBuffer filter;
+        final EndCheck end = new EndCheck();
+        /** Index for the record of progress. */
+        long progress;
+        /** The last one that was sent. */
+        long sentProgress;
+        /** Null before the first message is looked for. */
+        PushReader reader;
+        PushSearch search;
+
+        Wanted(final int kind, final long id, final int filterOffset, final DirectBuffer filter)
+        {
+            this.kind = kind;
+            this.id = id;
+            this.filterOffset = filterOffset;
+            this.filter = filter;
+        }
+    }
+
+    @Override
+    public StreamCode onSubscribe(
+        final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length < FILTER_OFFSET || length > FILTER_OFFSET + MAX_FILTER_LENGTH)
+        {
+            return StreamCode.UNSUPPORTED;
+        }
+        final int kind = buffer.getInt(offset, LITTLE_ENDIAN);
+        final int filterOffset = buffer.getInt(offset + Integer.BYTES, LITTLE_ENDIAN);
+        if (kind < SESSION || kind > TOPIC_WITH_PROGRESS || filterOffset < 0 || filterOffset > MAX_FILTER_LENGTH)
+        {
+            return StreamCode.UNSUPPORTED;
+        }
+        final byte[] filter = new byte[length - FILTER_OFFSET];
+        buffer.getBytes(offset + FILTER_OFFSET, filter);
+        subscription.state(new Wanted(
+            kind, buffer.getLong(offset + 2 * Integer.BYTES, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter)));
+        return StreamCode.DATA;
+    }
+
+    @Override
+    public boolean poll(final StreamSubscription subscription, final long nowNs)
+    {
+        final Wanted wanted = (Wanted)subscription.state();
+        if (!EndCheck.hasState(replica) || !subscription.hasCredit())
+        {
+            return false;
+        }
+        if (SESSION == wanted.kind)
+        {
+            final SessionState session = replica.sessions().get(wanted.id);
+            if (null == session)
+            {
+                // It has ended, or this member does not know it yet.
+                return false;
+            }
+            if (session.clientId() != subscription.clientId())
+            {
+                subscription.end(StreamCode.UNSUPPORTED, 0);
+                return false;
+            }
+        }
+        else
+        {
+            final long last = TOPIC_AT_INDEX == wanted.kind ? replica.appliedIndex() : pushes.lastOfTopic(wanted.id);
+            if (subscription.position() - 1 > last)
+            {
+                wanted.end.refuseIfCurrent(replica, subscription, last + 1);
+                return false;
+            }
+        }
+        if (TOPIC_AT_INDEX == wanted.kind)
+        {
+            search(subscription, wanted);
+            return false;
+        }
+        if (null == wanted.reader)
+        {
+            wanted.reader = newReader(subscription, wanted);
+        }
+        return send(subscription, wanted);
+    }
+
+    private void search(final StreamSubscription subscription, final Wanted wanted)
+    {
+        if (null == wanted.search)
+        {
+            wanted.search = new PushSearch(pushes, wanted.id, subscription.position());
+        }
+        switch (wanted.search.poll())
+        {
+            case PushSearch.FOUND -> subscription.end(StreamCode.ENDED, wanted.search.number());
+            case PushSearch.GONE -> subscription.end(StreamCode.POSITION_GONE, wanted.search.firstIndex());
+            default -> subscription.holdUp();
+        }
+    }
+
+    private PushReader newReader(final StreamSubscription subscription, final Wanted wanted)
+    {
+        final PushReader reader;
+        if (SESSION == wanted.kind)
+        {
+            reader = PushReader.ofSession(pushes, wanted.id, subscription.position());
+        }
+        else
+        {
+            reader = PushReader.ofTopic(pushes, wanted.id,
+                0 == subscription.position() ? pushes.lastOfTopic(wanted.id) + 1 : subscription.position());
+        }
+        reader.filter(wanted.filterOffset, wanted.filter);
+        return reader;
+    }
+
+    /** Sends as many messages as fit into one of the network. */
+    private boolean send(final StreamSubscription subscription, final Wanted wanted)
+    {
+        final PushReader reader = wanted.reader;
+        final int progressLength = TOPIC_WITH_PROGRESS == wanted.kind ? PushRecordEncoder.BLOCK_LENGTH : 0;
+        reader.mark();
+        int length = 0;
+        int found = reader.poll();
+        while (PushReader.MESSAGE == found)
+        {
+            final int recordLength = BitUtil.align(PushRecordEncoder.BLOCK_LENGTH + reader.length(), Long.BYTES);
+            if (length > 0 && length + recordLength + progressLength > subscription.room())
+            {
+                break;
+            }
+            put(reader, length, recordLength);
+            length += recordLength;
+            reader.next();
+            found = reader.poll();
+        }
+        if (progressLength > 0 && (length > 0 || PushReader.NONE == found && isProgressDue(subscription, wanted)))
+        {
+            if (!subscription.isHalfSent())
+            {
+                wanted.progress = PushReader.NONE == found ? replica.appliedIndex() + 1 : reader.index();
+            }
+            record.wrap(records, length).number(0).index(wanted.progress).length(0).reserved(0);
+            length += progressLength;
+        }
+        if (length > 0)
+        {
+            if (subscription.send(reader.number(), records, 0, length))
+            {
+                wanted.sentProgress = wanted.progress;
+                return true;
+            }
+            reader.reset();
+            return false;
+        }
+        if (PushReader.MISSED == found)
+        {
+            subscription.end(StreamCode.POSITION_GONE, reader.missedTo() + 1);
+            return false;
+        }
+        // After a snapshot was loaded, the reader has to find an unfinished message again.
+        if (!subscription.isHalfSent())
+        {
+            subscription.position(reader.number());
+        }
+        if (PushReader.LATER == found)
+        {
+            subscription.holdUp();
+        }
+        return false;
+    }
+
+    /** Without messages, progress goes only with the answer to a request. */
+    private boolean isProgressDue(final StreamSubscription subscription, final Wanted wanted)
+    {
+        return subscription.isJustAsked() && replica.appliedIndex() >= wanted.sentProgress &&
+            subscription.room() >= PushRecordEncoder.BLOCK_LENGTH;
+    }
+
+    private void put(final PushReader reader, final int at, final int recordLength)
+    {
+        records.checkLimit(at + recordLength);
+        records.putLong(at + recordLength - Long.BYTES, 0);
+        record.wrap(records, at).number(reader.number()).index(reader.index()).length(reader.length()).reserved(0);
+        records.putBytes(at + PushRecordEncoder.BLOCK_LENGTH, reader.buffer(), reader.offset(), reader.length());
+    }
+}

@@ -1,0 +1,36 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.codecs.client.StreamCode;
+import org.agrona.DirectBuffer;
+
+/** The way to the clients. */
+public interface StreamSink
+{
+    /** The message is on its way. */
+    int SENT = 1;
+
+    /** The client cannot take it now. */
+    int LATER = 0;
+
+    /** The client is not connected. */
+    int GONE = -1;
+
+    /**
+     * Sends a StreamData. The parameters are its fields.
+     *
+     * @return {@link #SENT}, {@link #LATER} or {@link #GONE}.
+     */
+    int send(
+        long clientId,
+        long subscriptionId,
+        long sentBefore,
+        long position,
+        int remaining,
+        StreamCode code,
+        DirectBuffer buffer,
+        int offset,
+        int length);
+
+    /** Whether a client is connected. */
+    boolean isConnected(long clientId);
+}

@@ -1,0 +1,235 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.Invariant;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A client's subscription to a source: how far the client has got, and how much more it takes.
+ * <p>
+ * The client grants <b>credit</b>: the number of bytes that all messages of the subscription may have together. So a
+ * slow client costs the node nothing. A piece of data that is longer than a message goes in several. Duty-cycle thread.
+ */
+public final class StreamSubscription
+{
+    /** Most bytes of data in one message. It fits the shortest terms of a publication to a client. */
+    public static final int MAX_LENGTH = 16 * 1024;
+
+    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    private final StreamSink sink;
+    private final StreamSource source;
+    private final long clientId;
+    private final long id;
+    private long position;
+    private long credit;
+    private long sentBytes;
+    /** Bytes of an unfinished piece that are sent. */
+    private int sentOfPiece;
+    private int lengthOfPiece;
+    private StreamCode end;
+    private boolean isAnswerDue = true;
+    private boolean isJustAsked;
+    private long askedNs;
+    private boolean isHeldUp;
+    private boolean isGone;
+    private Object state;
+
+    StreamSubscription(
+        final StreamSink sink, final StreamSource source, final long clientId, final long id, final long position)
+    {
+        this.sink = sink;
+        this.source = source;
+        this.clientId = clientId;
+        this.id = id;
+        this.position = position;
+    }
+
+    /** The client's number, which it keeps secret. */
+    public long clientId()
+    {
+        return clientId;
+    }
+
+    /** The client's number of this subscription. */
+    public long id()
+    {
+        return id;
+    }
+
+    StreamSource source()
+    {
+        return source;
+    }
+
+    /** What the source has kept with the subscription. */
+    public Object state()
+    {
+        return state;
+    }
+
+    /** Keeps something of the source's with the subscription. */
+    public void state(final Object ofSource)
+    {
+        state = ofSource;
+    }
+
+    /** From where on the client needs data. */
+    public long position()
+    {
+        return position;
+    }
+
+    /** There is nothing to send before this position. */
+    public void position(final long newPosition)
+    {
+        Invariant.check(0 == sentOfPiece, "a piece is sent to its end", position, newPosition);
+        position = newPosition;
+    }
+
+    /** The client grants credit, and waits for an answer. A lower number than before is ignored. */
+    void grant(final long bytes)
+    {
+        credit = Math.max(credit, bytes);
+        isAnswerDue = true;
+        isJustAsked = true;
+    }
+
+    /** Whether the client has sent a request since the last cycle. */
+    boolean isJustAsked()
+    {
+        return isJustAsked;
+    }
+
+    /** How long the client has sent no request. */
+    long silenceNs(final long nowNs)
+    {
+        return isJustAsked ? 0 : nowNs - askedNs;
+    }
+
+    /** Whether a piece is unfinished. Then the position stays until it is sent, or the subscription ends. */
+    boolean isHalfSent()
+    {
+        return sentOfPiece > 0;
+    }
+
+    /** Whether anything can be sent. */
+    public boolean hasCredit()
+    {
+        return sentBytes < credit;
+    }
+
+    /**
+     * Length of the longest data that goes in one message now. 0 while a longer piece is unfinished: then only that may
+     * be sent, with the same bytes as before.
+     */
+    public int room()
+    {
+        return 0 == sentOfPiece ? (int)Math.min(MAX_LENGTH, credit - sentBytes) : 0;
+    }
+
+    /**
+     * Sends a piece of data, in as many messages as it needs.
+     *
+     * @param after  position after this piece.
+     * @param buffer with the piece.
+     * @param offset of the piece.
+     * @param length of the piece in bytes, greater than 0.
+     * @return whether all of it is sent. If not, the source passes the same piece again in a later cycle.
+     */
+    public boolean send(final long after, final DirectBuffer buffer, final int offset, final int length)
+    {
+        Invariant.check(length > sentOfPiece, "the same piece is passed again", length, sentOfPiece);
+        Invariant.check(0 == sentOfPiece || length == lengthOfPiece, "a piece stays the same", length, lengthOfPiece);
+        lengthOfPiece = length;
+        while (sentOfPiece < length && hasCredit())
+        {
+            final int now = (int)Math.min(Math.min(MAX_LENGTH, length - sentOfPiece), credit - sentBytes);
+            if (!offer(StreamCode.DATA, after, length - sentOfPiece - now, buffer, offset + sentOfPiece, now))
+            {
+                return false;
+            }
+            sentBytes += now;
+            sentOfPiece += now;
+        }
+        if (sentOfPiece < length)
+        {
+            return false;
+        }
+        sentOfPiece = 0;
+        position = after;
+        return true;
+    }
+
+    private boolean offer(
+        final StreamCode code,
+        final long after,
+        final int remaining,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final int result = sink.send(clientId, id, sentBytes, after, remaining, code, buffer, offset, length);
+        isGone |= StreamSink.GONE == result;
+        isHeldUp |= StreamSink.LATER == result;
+        isAnswerDue &= StreamSink.SENT != result;
+        return StreamSink.SENT == result;
+    }
+
+    /** There is more to send, but not in this cycle. The node looks again soon. */
+    public void holdUp()
+    {
+        isHeldUp = true;
+    }
+
+    /** Ends the subscription, with a code and a position for the client. */
+    public void end(final StreamCode code, final long atPosition)
+    {
+        end = code;
+        position = atPosition;
+    }
+
+    /** Begins a cycle. */
+    void onCycle()
+    {
+        isHeldUp = false;
+    }
+
+    /** Ends a cycle: tells the client the end, or the position if it waits for an answer. Returns work done. */
+    int answer(final long nowNs)
+    {
+        askedNs = isJustAsked ? nowNs : askedNs;
+        isJustAsked = false;
+        if (null == end && !isAnswerDue)
+        {
+            return 0;
+        }
+        final int remaining = 0 == sentOfPiece ? 0 : lengthOfPiece - sentOfPiece;
+        final boolean isSent = offer(null == end ? StreamCode.DATA : end, position, remaining, NOTHING, 0, 0);
+        isGone |= isSent && null != end;
+        return isSent ? 1 : 0;
+    }
+
+    boolean isEnding()
+    {
+        return null != end;
+    }
+
+    /** Whether nothing more will be sent. */
+    boolean isGone()
+    {
+        return isGone;
+    }
+
+    /** Whether there is something to send that had to wait in this cycle, though the client has granted credit. */
+    boolean isHeldUp()
+    {
+        return isHeldUp;
+    }
+
+    long sentBytes()
+    {
+        return sentBytes;
+    }
+}

@@ -1,0 +1,272 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.codecs.client.StreamCode;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The clients' subscriptions at a node. In each cycle another one is first, and each sends a limited number of bytes.
+ * Duty-cycle thread; allocates only when a client subscribes.
+ */
+public final class Streams
+{
+    /** Most subscriptions of one client. */
+    public static final int CLIENT_LIMIT = 16;
+
+    /** Most subscriptions of all clients. */
+    public static final int LIMIT = 1024;
+
+    /** Position in a request that only grants credit. */
+    public static final long SAME_POSITION = -1;
+
+    /** Credit in a request that ends a subscription. */
+    public static final long NO_MORE = -1;
+
+    /** Bytes that one subscription sends in a cycle before the next one has its turn, and all of them together. */
+    private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
+    private static final int CYCLE_LENGTH = 4 * StreamSubscription.MAX_LENGTH;
+
+    /** A client asks once a second. After so long a silence its subscription may have to make room for a new one. */
+    private static final long ABANDONED_NS = 5_000_000_000L;
+
+    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    private final StreamSink sink;
+    private final Map<SourceKind, StreamSource> sources = new EnumMap<>(SourceKind.class);
+    private final ArrayList<StreamSubscription> subscriptions = new ArrayList<>();
+    private long cycleNs;
+    private int turn;
+    private boolean isHeldUp;
+
+    public Streams(final StreamSink sink)
+    {
+        this.sink = sink;
+    }
+
+    /** Adds a source. Returns this. */
+    public Streams source(final SourceKind kind, final StreamSource source)
+    {
+        sources.put(kind, source);
+        return this;
+    }
+
+    /** Number of subscriptions. */
+    public int count()
+    {
+        return subscriptions.size();
+    }
+
+    /**
+     * A client subscribes, grants credit, or ends a subscription: see the message Subscribe. The values may be any.
+     *
+     * @param kind of the source; null if it is unknown here.
+     */
+    public void onSubscribe(
+        final long clientId,
+        final long id,
+        final SourceKind kind,
+        final long position,
+        final long credit,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final int known = find(clientId, id);
+        if (credit < 0)
+        {
+            if (known >= 0)
+            {
+                remove(known);
+            }
+        }
+        else if (known >= 0)
+        {
+            subscriptions.get(known).grant(credit);
+        }
+        else if (position < 0)
+        {
+            refuse(clientId, id, StreamCode.UNKNOWN);
+        }
+        else
+        {
+            begin(clientId, id, sources.get(kind), position, credit, buffer, offset, length);
+        }
+    }
+
+    private int find(final long clientId, final long id)
+    {
+        for (int i = subscriptions.size() - 1; i >= 0; i--)
+        {
+            final StreamSubscription subscription = subscriptions.get(i);
+            if (subscription.id() == id && subscription.clientId() == clientId)
+            {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private void begin(
+        final long clientId,
+        final long id,
+        final StreamSource source,
+        final long position,
+        final long credit,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (null == source)
+        {
+            refuse(clientId, id, StreamCode.UNSUPPORTED);
+            return;
+        }
+        if (!hasRoomFor(clientId) && !makeRoomFor(clientId))
+        {
+            refuse(clientId, id, StreamCode.TOO_MANY);
+            return;
+        }
+        final StreamSubscription subscription = new StreamSubscription(sink, source, clientId, id, position);
+        subscription.grant(credit);
+        final StreamCode code = source.onSubscribe(subscription, buffer, offset, length);
+        if (StreamCode.DATA == code)
+        {
+            subscriptions.add(subscription);
+        }
+        else
+        {
+            refuse(clientId, id, code);
+        }
+    }
+
+    private boolean hasRoomFor(final long clientId)
+    {
+        int count = 0;
+        for (int i = subscriptions.size() - 1; i >= 0; i--)
+        {
+            count += subscriptions.get(i).clientId() == clientId ? 1 : 0;
+        }
+        if (subscriptions.size() >= LIMIT)
+        {
+            removeIf(subscription -> !sink.isConnected(subscription.clientId()));
+        }
+        return count < CLIENT_LIMIT && subscriptions.size() < LIMIT;
+    }
+
+    /** A client cannot end a subscription while it is cut off, or has turned to another leader. */
+    private boolean makeRoomFor(final long clientId)
+    {
+        final boolean isFull = subscriptions.size() >= LIMIT;
+        for (int i = subscriptions.size() - 1; i >= 0; i--)
+        {
+            final StreamSubscription old = subscriptions.get(i);
+            if ((isFull || old.clientId() == clientId) && old.silenceNs(cycleNs) > ABANDONED_NS)
+            {
+                // A client that still wants it subscribes anew.
+                refuse(old.clientId(), old.id(), StreamCode.UNKNOWN);
+                remove(i);
+            }
+        }
+        return hasRoomFor(clientId);
+    }
+
+    /** A client that misses this message asks again. */
+    private void refuse(final long clientId, final long id, final StreamCode code)
+    {
+        sink.send(clientId, id, 0, 0, 0, code, NOTHING, 0, 0);
+    }
+
+    /** A client has closed its connection. */
+    public void onClosed(final long clientId)
+    {
+        removeIf(subscription -> subscription.clientId() == clientId);
+    }
+
+    /** Sends what the sources have. Returns work done. */
+    public int doWork(final long nowNs)
+    {
+        isHeldUp = false;
+        cycleNs = nowNs;
+        final int count = subscriptions.size();
+        if (0 == count)
+        {
+            return 0;
+        }
+        int workCount = 0;
+        int left = CYCLE_LENGTH;
+        turn = turn + 1 < count ? turn + 1 : 0;
+        for (int i = 0; i < count; i++)
+        {
+            final StreamSubscription subscription = subscriptions.get(turn + i < count ? turn + i : turn + i - count);
+            final long before = subscription.sentBytes();
+            subscription.onCycle();
+            if (left > 0)
+            {
+                workCount += poll(subscription, nowNs);
+                left -= (int)(subscription.sentBytes() - before);
+            }
+            else
+            {
+                subscription.holdUp();
+            }
+            workCount += subscription.answer(nowNs);
+            isHeldUp |= subscription.isHeldUp();
+        }
+        // A subscription without credit sends nothing, so it would keep its snapshot after its client has gone.
+        if (!sink.isConnected(subscriptions.get(turn).clientId()))
+        {
+            remove(turn);
+        }
+        removeIf(StreamSubscription::isGone);
+        return workCount;
+    }
+
+    private void removeIf(final Predicate<StreamSubscription> filter)
+    {
+        for (int i = subscriptions.size() - 1; i >= 0; i--)
+        {
+            if (filter.test(subscriptions.get(i)))
+            {
+                remove(i);
+            }
+        }
+    }
+
+    private static int poll(final StreamSubscription subscription, final long nowNs)
+    {
+        final long turnEnd = subscription.sentBytes() + TURN_LENGTH;
+        int count = 0;
+        while (!subscription.isEnding() && subscription.source().poll(subscription, nowNs))
+        {
+            count++;
+            if (subscription.sentBytes() >= turnEnd)
+            {
+                subscription.holdUp();
+                break;
+            }
+        }
+        return count;
+    }
+
+    private void remove(final int place)
+    {
+        final StreamSubscription removed = subscriptions.get(place);
+        final StreamSubscription last = subscriptions.remove(subscriptions.size() - 1);
+        if (place < subscriptions.size())
+        {
+            subscriptions.set(place, last);
+        }
+        removed.source().onClosed(removed);
+    }
+
+    /** Whether something could not be sent in this cycle, so that the node has to look again soon. */
+    public boolean isHeldUp()
+    {
+        return isHeldUp;
+    }
+}

@@ -1,0 +1,325 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.XxHash64;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.SnapshotWriter;
+import java.util.ArrayList;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The newest messages that the state machine has sent to clients, and the number of the last one of each stream: one
+ * for each session, and one for each topic. All of it depends on log entries alone, so it is the same on every replica.
+ * <p>
+ * <b>Limit.</b> After each message the oldest ones are dropped until the rest is within the limit. The newest is always
+ * kept. What counts is the length of the records that a snapshot would have, so the limit does not depend on the layout
+ * in memory.
+ * <p>
+ * Duty-cycle thread. The first message of a session or topic allocates, others do not once there are enough pages.
+ */
+public final class Pushes
+{
+    /** Bytes of messages that are kept if no entry has said otherwise. */
+    public static final int LIMIT_DEFAULT = 16 * 1024 * 1024;
+
+    /** Longest message that a record of a snapshot can hold, in bytes. */
+    public static final int MAX_LENGTH = SnapshotWriter.MAX_RECORD_LENGTH - PushMessage.RECORD_HEADER_LENGTH;
+
+    private static final int MIN_PAGE_LENGTH = 1024 * 1024;
+
+    final PushPages pages;
+    /** In the order of their first messages, which is the same on every replica. */
+    final ArrayList<PushStream> streams = new ArrayList<>();
+    private final Long2ObjectHashMap<PushStream> sessions = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PushStream> topics = new Long2ObjectHashMap<>();
+    private final int maxLength;
+    private int limit = LIMIT_DEFAULT;
+    private long keptBytes;
+    private long digest;
+    /** Index of the newest message that was dropped; 0 if none was. */
+    private long droppedIndex;
+    /** How often the content was replaced. Positions from before are invalid. */
+    private int version;
+    private boolean isLoading;
+
+    /** @param maxLength of a message in bytes, at most {@link #MAX_LENGTH}. */
+    public Pushes(final int maxLength)
+    {
+        this(maxLength, MIN_PAGE_LENGTH);
+    }
+
+    Pushes(final int maxLength, final int minPageLength)
+    {
+        this.maxLength = Math.min(maxLength, MAX_LENGTH);
+        this.pages = new PushPages(pageLength(maxLength, minPageLength));
+        limit(LIMIT_DEFAULT);
+    }
+
+    private static int pageLength(final int maxLength, final int minPageLength)
+    {
+        return BitUtil.findNextPositivePowerOfTwo(
+            Math.max(minPageLength, PushMessage.HEADER_LENGTH + Math.min(maxLength, MAX_LENGTH)));
+    }
+
+    /** Most bytes of direct memory for messages within a limit. Headers or unused ends may take half of the pages. */
+    public static long directLength(final int limit, final int maxLength)
+    {
+        return 2L * limit + 2L * pageLength(maxLength, MIN_PAGE_LENGTH);
+    }
+
+    /** Sets the limit of kept messages in bytes. It counts from the next message on. */
+    public void limit(final int newLimit)
+    {
+        limit = Math.max(0, newLimit);
+        pages.directLimit(directLength(limit, maxLength));
+    }
+
+    /** The limit of kept messages in bytes. */
+    public int limit()
+    {
+        return limit;
+    }
+
+    /** Bytes of the kept messages, as the limit counts them. */
+    public long keptBytes()
+    {
+        return keptBytes;
+    }
+
+    /**
+     * Sends a message to an open session.
+     *
+     * @param index of the entry that is being applied.
+     * @return number of the message in the session.
+     * @throws IllegalArgumentException if the message is too long.
+     */
+    public long push(
+        final long sessionId, final long index, final DirectBuffer buffer, final int offset, final int length)
+    {
+        checkLength(length);
+        PushStream stream = sessions.get(sessionId);
+        if (null == stream)
+        {
+            stream = add(new PushStream(PushStream.SESSION, sessionId, 0));
+        }
+        return send(stream, index, buffer, offset, length);
+    }
+
+    /**
+     * Sends a message to all subscribers of a topic.
+     *
+     * @param index of the entry that is being applied.
+     * @return number of the message in the topic, or {@link Services#TOPIC_LIMIT}.
+     * @throws IllegalArgumentException if the message is too long.
+     */
+    public long publish(
+        final long topic, final long index, final DirectBuffer buffer, final int offset, final int length)
+    {
+        checkLength(length);
+        PushStream stream = topics.get(topic);
+        if (null == stream)
+        {
+            if (topics.size() >= Services.MAX_TOPICS)
+            {
+                return Services.TOPIC_LIMIT;
+            }
+            stream = add(new PushStream(PushStream.TOPIC, topic, 0));
+        }
+        return send(stream, index, buffer, offset, length);
+    }
+
+    /** Number of the last message of a topic, 0 if there was none. */
+    public long lastOfTopic(final long topic)
+    {
+        final PushStream stream = topics.get(topic);
+        return null == stream ? 0 : stream.last;
+    }
+
+    private void checkLength(final int length)
+    {
+        if (length < 0 || length > maxLength)
+        {
+            throw new IllegalArgumentException("a message of " + length + " bytes is not within 0.." + maxLength +
+                ": set ukehi.max.reply.length high enough, and alike on all members");
+        }
+    }
+
+    private long send(
+        final PushStream stream, final long index, final DirectBuffer buffer, final int offset, final int length)
+    {
+        digest -= stream.digest();
+        stream.last++;
+        digest += stream.digest();
+        store(stream, stream.last, index, buffer, offset, length);
+        while (keptBytes > limit && pages.after(pages.head()) < pages.tail())
+        {
+            dropOldest();
+        }
+        return stream.last;
+    }
+
+    private void store(
+        final PushStream stream,
+        final long number,
+        final long index,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final long position = pages.add(PushMessage.HEADER_LENGTH + length);
+        final UnsafeBuffer page = pages.page(position);
+        final int at = pages.offset(position);
+        PushMessage.write(page, at, stream, number, index, buffer, offset, length);
+        final int recordLength = PushMessage.RECORD_HEADER_LENGTH + length;
+        final long hash = XxHash64.hash(page, at + PushMessage.RECORD_OFFSET, recordLength, 0);
+        PushMessage.hash(page, at, hash);
+        digest += hash;
+        keptBytes += recordLength;
+        if (stream.lastPosition >= pages.head())
+        {
+            PushMessage.next(pages.page(stream.lastPosition), pages.offset(stream.lastPosition), position);
+        }
+        else
+        {
+            stream.firstPosition = position;
+        }
+        stream.lastPosition = position;
+    }
+
+    private void dropOldest()
+    {
+        CoverageMark.PUSH_DROPPED.hit();
+        final DirectBuffer page = pages.page(pages.head());
+        final int at = pages.offset(pages.head());
+        digest -= PushMessage.hash(page, at);
+        keptBytes -= PushMessage.RECORD_HEADER_LENGTH + PushMessage.length(page, at);
+        droppedIndex = PushMessage.index(page, at);
+        final PushStream stream = stream(PushMessage.kind(page, at), PushMessage.id(page, at));
+        if (null != stream)
+        {
+            stream.firstPosition = PushMessage.next(page, at);
+        }
+        pages.dropOldest();
+    }
+
+    /** A session has ended. Its messages stay until they are dropped as the oldest. */
+    public void closeSession(final long sessionId)
+    {
+        final PushStream stream = sessions.remove(sessionId);
+        if (null != stream)
+        {
+            streams.remove(stream);
+            digest -= stream.digest();
+        }
+    }
+
+    private PushStream add(final PushStream stream)
+    {
+        (PushStream.SESSION == stream.kind ? sessions : topics).put(stream.id, stream);
+        streams.add(stream);
+        digest += stream.digest();
+        return stream;
+    }
+
+    /** The messages to a session or of a topic; null before the first, and after the end of the session. */
+    PushStream stream(final int kind, final long id)
+    {
+        return (PushStream.SESSION == kind ? sessions : topics).get(id);
+    }
+
+    /** All messages of entries after this index are kept. */
+    public long droppedIndex()
+    {
+        return droppedIndex;
+    }
+
+    /** Sets what the messages of a snapshot do not tell. */
+    void restore(final int storedLimit, final long storedDroppedIndex)
+    {
+        limit(storedLimit);
+        droppedIndex = storedDroppedIndex;
+    }
+
+    int version()
+    {
+        return version;
+    }
+
+    /** A number that is equal for equal content, and very likely different otherwise; 0 before the first message. */
+    public long digest()
+    {
+        return digest;
+    }
+
+    /** Freezes the content, to be written as records of a snapshot; null if there is nothing to write. */
+    public SnapshotTask freeze()
+    {
+        return streams.isEmpty() && pages.head() == pages.tail() && LIMIT_DEFAULT == limit ? null :
+            new PushSnapshot(this);
+    }
+
+    /** Drops everything, as before the first message. */
+    public void clear()
+    {
+        pages.clear();
+        streams.clear();
+        sessions.clear();
+        topics.clear();
+        limit(LIMIT_DEFAULT);
+        keptBytes = 0;
+        digest = 0;
+        droppedIndex = 0;
+        version++;
+    }
+
+    /**
+     * Drops everything, and receives the records of a snapshot instead. Until the end nothing can be read, since what
+     * is not there yet would look as if it was dropped.
+     */
+    public SnapshotLoader load()
+    {
+        clear();
+        isLoading = true;
+        return new PushLoader(this);
+    }
+
+    /** All records of a snapshot are there. */
+    void onLoaded()
+    {
+        isLoading = false;
+    }
+
+    boolean isLoading()
+    {
+        return isLoading;
+    }
+
+    /** Adds a stream from a snapshot. */
+    void restore(final int kind, final long id, final long last)
+    {
+        if (PushStream.SESSION != kind && PushStream.TOPIC != kind || null != stream(kind, id))
+        {
+            throw new IllegalArgumentException("no stream of messages: " + id + " of kind " + kind);
+        }
+        add(new PushStream(kind, id, last));
+    }
+
+    /** Adds a message from a snapshot. They come in the order in which they were sent. */
+    void restore(final DirectBuffer record, final int offset, final int length)
+    {
+        final int at = offset - PushMessage.RECORD_OFFSET;
+        final int kind = PushMessage.kind(record, at);
+        final long id = PushMessage.id(record, at);
+        final PushStream stream = stream(kind, id);
+        store(
+            // The session may have ended. Nobody can read its message, which still counts for the limit.
+            null == stream ? new PushStream(kind, id, 0) : stream,
+            PushMessage.number(record, at), PushMessage.index(record, at), record,
+            offset + PushMessage.RECORD_HEADER_LENGTH, length - PushMessage.RECORD_HEADER_LENGTH);
+    }
+}

@@ -1,0 +1,188 @@
+package io.ukehi.node;
+
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.Stage;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.LogSource;
+import io.ukehi.internal.replica.PushSource;
+import io.ukehi.internal.replica.ReadRate;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.SessionGate;
+import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.transport.ClientHandler;
+import io.ukehi.internal.transport.ClientRequest;
+
+/** Passes the requests of clients to the replica. Duty-cycle thread. */
+final class ClientService implements ClientHandler
+{
+    /** What is read from files for subscribers. It takes about 5 percent of a core. */
+    private static final long READ_BYTES_PER_SECOND = 7 * 1024 * 1024;
+
+    private final Replica replica;
+    private final NodeAeron aeron;
+    private final NodeAdmin admin;
+    private final ErrorLog errors;
+    private final Streams streams;
+    private long refusedCount;
+
+    public ClientService(
+        final Replica replica, final NodeAeron aeron, final NodeAdmin admin, final ErrorLog errors)
+    {
+        this.replica = replica;
+        this.aeron = aeron;
+        this.admin = admin;
+        this.errors = errors;
+        final ReadRate rate = new ReadRate(READ_BYTES_PER_SECOND);
+        this.streams = new Streams(new GatewaySink(aeron))
+            .source(SourceKind.LOG, new LogSource(replica, rate))
+            .source(SourceKind.SNAPSHOT, new BackupStream(replica, rate))
+            .source(SourceKind.PUSH, new PushSource(replica));
+    }
+
+    /** Sends what clients have subscribed to. Returns work done. */
+    public int doStreams(final long nowNs)
+    {
+        return streams.doWork(nowNs);
+    }
+
+    /** Whether a subscriber waits for something that the node has not sent yet, though the client would take it. */
+    public boolean isStreaming()
+    {
+        return streams.isHeldUp();
+    }
+
+    /** Commands that no correct client sends. */
+    public long refusedCount()
+    {
+        return refusedCount;
+    }
+
+    /** What a member is besides recovering or stopped. */
+    public static NodeRole roleOf(final Raft raft)
+    {
+        return switch (raft.role())
+        {
+            case FOLLOWER -> DoubtStore.NO_DOUBT == raft.doubtfulTo() ? NodeRole.FOLLOWER : NodeRole.DOUBTFUL;
+            case PRE_CANDIDATE -> NodeRole.PRE_CANDIDATE;
+            case CANDIDATE -> NodeRole.CANDIDATE;
+            case LEADER -> NodeRole.LEADER;
+        };
+    }
+
+    @Override
+    public ReplyCode onCommand(final ClientRequest command)
+    {
+        final boolean isMarked = Stage.isOn() && Stage.isMarked(replica.log().lastIndex() + 1);
+        final long ingressNs = isMarked ? Stage.nowNs() : 0;
+        final long result = replica.gate().propose(
+            command.clientId, command.buffer, command.offset, command.length);
+        if (isMarked && result > 0)
+        {
+            Stage.begin(result, ingressNs);
+        }
+        if (SessionGate.FORGED == result || SessionGate.MALFORMED == result)
+        {
+            refusedCount++;
+            return null;
+        }
+        return result >= 0 ? null : refusalOf(result);
+    }
+
+    private ReplyCode refusalOf(final long result)
+    {
+        return switch ((int)result)
+        {
+            case (int)RaftLog.BACK_PRESSURED -> COMMAND_LATER;
+            case (int)Raft.NOT_LEADER -> ReplyCode.REJECTED_NOT_LEADER;
+            case (int)Replica.RECOVERING -> ReplyCode.REJECTED_RECOVERING;
+            case (int)SessionGate.NO_SESSION -> ReplyCode.SESSION_LOST;
+            case (int)SessionGate.OUT_OF_ORDER -> ReplyCode.REJECTED_OUT_OF_ORDER;
+            case (int)SessionGate.SESSION_BUSY -> ReplyCode.REJECTED_BACK_PRESSURED;
+            default -> ReplyCode.REJECTED_STORAGE;
+        };
+    }
+
+    @Override
+    public ConnectCode onOpenSession(final long clientId)
+    {
+        final long result = replica.gate().open(clientId);
+        if (result >= 0)
+        {
+            return null;
+        }
+        return switch ((int)result)
+        {
+            case (int)SessionGate.SESSION_LIMIT -> ConnectCode.SESSION_LIMIT;
+            case (int)Replica.RECOVERING -> ConnectCode.RECOVERING;
+            case (int)Raft.NOT_LEADER -> ConnectCode.REDIRECT;
+            // A full disk may have room later.
+            default -> SESSION_LATER;
+        };
+    }
+
+    @Override
+    public void onCloseSession(final long clientId)
+    {
+        // If the request cannot be accepted now, the session expires later.
+        replica.gate().close(clientId);
+        streams.onClosed(clientId);
+    }
+
+    @Override
+    public void onSubscribe(final ClientRequest request)
+    {
+        streams.onSubscribe(
+            request.clientId, request.correlationId, request.source, request.position, request.credit, request.buffer,
+            request.offset, request.length);
+    }
+
+    @Override
+    public QueryCode onQuery(final ClientRequest query)
+    {
+        return replica.query(
+            query.clientId, query.correlationId, query.consistency, query.maxLagNs, query.buffer, query.offset,
+            query.length);
+    }
+
+    @Override
+    public void onAdmin(final ClientRequest request)
+    {
+        final long clientId = request.clientId;
+        final long correlationId = request.correlationId;
+        admin.ask(request.operation, request.targetId, request.member, (code, text) ->
+            aeron.gateway().adminReply(clientId, correlationId, code, text));
+    }
+
+    @Override
+    public void onStatus(final StatusReplyEncoder status)
+    {
+        final Raft raft = replica.raft();
+        final RaftLog log = replica.log();
+        status.term(raft.term())
+            .leaderId(raft.leaderId())
+            .role(replica.isRecovering() ? NodeRole.RECOVERING : roleOf(raft))
+            .firstIndex(log.firstIndex())
+            .lastIndex(log.lastIndex())
+            .durableIndex(log.durableIndex())
+            .commitIndex(raft.commitIndex())
+            .appliedIndex(replica.appliedIndex())
+            .stateDigest(replica.stateDigest())
+            .electionCount(raft.electionCount())
+            .errorCount(errors.count())
+            .doubtfulTo(raft.doubtfulTo())
+            .snapshotIndex(replica.snapshotIndex())
+            .snapshotTakenBytes(replica.snapshotTakenBytes())
+            .snapshotSentPercent(raft.snapshotSentPercent())
+            .snapshotReceivedPercent(replica.snapshotReceivedPercent())
+            .snapshotLoadedPercent(replica.snapshotLoadedPercent());
+    }
+}

@@ -1,0 +1,137 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.NodeThread;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Closes a node. Any number of threads may call this and wait. A separate thread releases the node's parts, so that the
+ * callers can stop waiting if that is blocked:
+ * <ul>
+ *   <li>A callback has called {@link System#exit}. The callback never returns, and the process ends only after its
+ *   shutdown hooks. So a hook that closes the node must not wait for the callback.</li>
+ *   <li>A callback blocks. The node then closes nothing that the callback may use, and {@link #close()} reports where
+ *   the callback is.</li>
+ * </ul>
+ */
+final class Closing
+{
+    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The node to be closed. */
+    public interface Closed
+    {
+        /** Releases the node's parts in order. Called once, by a thread that may wait for ever. */
+        void takeApart();
+
+        /** Called again and again by the waiting threads, until everything is released. */
+        void help();
+
+        /** Threads that may be running a callback of the application now. */
+        Collection<Thread> callbackThreads();
+
+        /** The process ends while a callback never returns. Removes files that would otherwise stay. */
+        void leave();
+    }
+
+    private final String name;
+    private final Closed closed;
+    private final NanoClock clock;
+    private final long patienceNs;
+    private final AtomicReference<Thread> closer = new AtomicReference<>();
+
+    /**
+     * @param name       of the node, for messages.
+     * @param patienceNs how long {@link #close()} waits for a callback.
+     */
+    public Closing(final String name, final Closed closed, final NanoClock clock, final long patienceNs)
+    {
+        this.name = name;
+        this.closed = closed;
+        this.clock = clock;
+        this.patienceNs = patienceNs;
+    }
+
+    /**
+     * Returns when the node is closed, or when the process ends.
+     *
+     * @throws IllegalStateException if a callback calls this, or a callback does not return.
+     */
+    public void close()
+    {
+        if (closed.callbackThreads().contains(Thread.currentThread()))
+        {
+            throw new IllegalStateException(
+                "a callback of " + name + " cannot wait for the node's end: close it with another thread");
+        }
+        if (null == closer.get())
+        {
+            final Thread thread = new NodeThread(closed::takeApart, name + "-close");
+            if (closer.compareAndSet(null, thread))
+            {
+                thread.start();
+            }
+        }
+        boolean isInterrupted = false;
+        try
+        {
+            final long deadlineNs = clock.nanoTime() + patienceNs;
+            long lookNs = clock.nanoTime() + LOOK_INTERVAL_NS;
+            while (Thread.State.TERMINATED != closer.get().getState())
+            {
+                // With the flag set, no later wait would work.
+                isInterrupted |= Thread.interrupted();
+                closed.help();
+                LockSupport.parkNanos(POLL_INTERVAL_NS);
+                if (clock.nanoTime() - lookNs > 0)
+                {
+                    lookNs = clock.nanoTime() + LOOK_INTERVAL_NS;
+                    final Collection<Thread> threads = closed.callbackThreads();
+                    if (threads.stream().anyMatch(Closing::isExiting))
+                    {
+                        closed.leave();
+                        return;
+                    }
+                    checkPatience(threads, deadlineNs);
+                }
+            }
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static boolean isExiting(final Thread thread)
+    {
+        return Stream.of(thread.getStackTrace()).anyMatch(frame -> "java.lang.Shutdown".equals(frame.getClassName()));
+    }
+
+    private void checkPatience(final Collection<Thread> threads, final long deadlineNs)
+    {
+        if (clock.nanoTime() - deadlineNs > 0 && !threads.isEmpty())
+        {
+            final Thread thread = new ArrayList<>(threads).getFirst();
+            throw new IllegalStateException(name + " is not closed yet: a callback has not returned within " +
+                TimeUnit.NANOSECONDS.toMillis(patienceNs) + " ms. The thread " + thread.getName() + " is at " +
+                placeOf(thread) + ". The node ends when that returns: call close() again to wait for it");
+        }
+    }
+
+    /** The stack frame of the application's code, or the nearest one. */
+    private static String placeOf(final Thread thread)
+    {
+        final StackTraceElement[] frames = thread.getStackTrace();
+        return Stream.of(frames).filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*")).findFirst()
+            .map(StackTraceElement::toString).orElse("its end");
+    }
+}

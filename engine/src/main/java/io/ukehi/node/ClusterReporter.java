@@ -1,0 +1,157 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.raft.ClusterListener;
+import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.Configuration;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Reports mistakes with members and clusters to the error handler, each with its remedy. */
+final class ClusterReporter implements ClusterListener
+{
+    private final int memberId;
+    private final long bootstrapTimeoutNs;
+    private final LongSupplier identity;
+    private final Consumer<String> report;
+
+    /**
+     * @param memberId           own.
+     * @param bootstrapTimeoutNs how long a new member waits for silent ones.
+     * @param identity           of the own cluster, 0 if there is none.
+     * @param report             gets a text for each.
+     */
+    public ClusterReporter(
+        final int memberId, final long bootstrapTimeoutNs, final LongSupplier identity, final Consumer<String> report)
+    {
+        this.memberId = memberId;
+        this.bootstrapTimeoutNs = bootstrapTimeoutNs;
+        this.identity = identity;
+        this.report = report;
+    }
+
+    private static String members(final int[] ids)
+    {
+        return (1 == ids.length ? "member " : "members ") +
+            Arrays.stream(ids).mapToObj(Integer::toString).collect(Collectors.joining(", "));
+    }
+
+    private static String cluster(final long identity)
+    {
+        return ClusterMemory.WITHOUT_IDENTITY == identity || 0 == identity ?
+            "a cluster" : String.format("cluster %016x", identity);
+    }
+
+    /** The settings name this member alone, which is dangerous if its cluster has other members by now. */
+    public void onLoneSettings(final Configuration members)
+    {
+        if (members.members().length > 1 && members.isMember(memberId))
+        {
+            report.accept("the settings of member " + memberId + " name only itself, but its cluster has grown. On " +
+                "an empty disk it could begin a second cluster. Write into its settings: ukehi.members=" +
+                Arrays.stream(members.members()).mapToObj(id -> id + "=" + members.endpoint(id))
+                .collect(Collectors.joining(",")));
+        }
+    }
+
+    @Override
+    public void onAwaited(final int[] silentIds, final int[] differentIds)
+    {
+        if (differentIds.length > 0)
+        {
+            report.accept("member " + memberId + " is new and begins no cluster: the settings of " +
+                members(differentIds) + " name other members. Give all new members the same ukehi.members");
+        }
+        else if (silentIds.length > 0)
+        {
+            report.accept("member " + memberId + " is new and waits for " + members(silentIds) +
+                ", which may belong to a cluster already. Without an answer a new cluster begins " +
+                TimeUnit.NANOSECONDS.toSeconds(bootstrapTimeoutNs) +
+                " s after this member's start (ukehi.bootstrap.timeout)");
+        }
+    }
+
+    @Override
+    public void onClusterFound(final int fromId, final long foundIdentity, final String address)
+    {
+        report.accept("member " + memberId + " is new, and member " + fromId + " at " + address + " belongs to " +
+            cluster(foundIdentity) + " already. Member " + memberId + " starts no other cluster, and waits to be " +
+            "added to that one: see \"ukehi members add\"");
+    }
+
+    @Override
+    public void onForeignCluster(final int fromId, final long foreignIdentity, final String address)
+    {
+        report.accept("member " + fromId + (address.isEmpty() ? "" : " at " + address) + " belongs to " +
+            cluster(foreignIdentity) + ", and member " + memberId + " to " + cluster(identity.getAsLong()) +
+            ", so they ignore each other. Either data directories were swapped (ukehi.data.dir" +
+            "), or a second cluster runs at the addresses of the first (ukehi.members)");
+    }
+
+    @Override
+    public void onClaimed(final int claimedId, final String address, final String otherAddress)
+    {
+        report.accept("two nodes run as member " + claimedId + ", at " + address + " and at " + otherAddress +
+            ". The first one stays, the other must stop. Each member needs its own id and data directory");
+    }
+
+    @Override
+    public void onOlderCopy(final int fromId)
+    {
+        report.accept("the data directory of member " + memberId + " is an older copy of itself: member " + fromId +
+            " has seen a newer one. Acknowledged entries may be missing here, so the member does not vote or count " +
+            "in a majority until a leader has sent them");
+    }
+
+    @Override
+    public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    {
+        report.accept("member " + memberId + " does not vote yet: it waits for " +
+            (0 == ids.length ? "a leader" : members(ids)) + ", which may have entries that it has acknowledged and " +
+            "lost. " + (timeoutNs > 0 ? "It trusts its data directory " +
+            TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s after its start at the latest (ukehi.witness.timeout)" :
+            "Its data directory is new or a copy, or ukehi.witness.required is set. Start all members. If one is " +
+            "lost or stays doubtful itself, remove that setting and see \"ukehi recover-quorum\""));
+    }
+
+    @Override
+    public void onForked(final int forkedId, final long index)
+    {
+        report.accept("the log of member " + forkedId + " differs from the leader's since entry " + index +
+            ", which member " + forkedId + " knows to be committed. It does not count. Keep a copy of its data " +
+            "directory, and replace the member: see \"ukehi members replace\"");
+    }
+
+    @Override
+    public void onClockDifference(final int otherId, final long differenceNs)
+    {
+        final double seconds = Math.abs(differenceNs) / (double)TimeUnit.SECONDS.toNanos(1);
+        report.accept(String.format("the clock of member %d is %.1f s %s that of member %d. Elections, sessions and " +
+            "locks do not depend on it, but correct it", otherId, seconds,
+            differenceNs > 0 ? "ahead of" : "behind", memberId));
+    }
+
+    @Override
+    public void onCommandLengthDifference(final int otherId, final int maxLength, final int ownLength)
+    {
+        report.accept("member " + otherId + " takes commands of up to " + maxLength + " bytes, and member " + memberId +
+            " of up to " + ownLength + ". Every leader refuses commands above the smallest limit until all members " +
+            "have the same ukehi.max.command.length");
+    }
+
+    @Override
+    public void onLittleMemory(final long capacity, final long stateLimit)
+    {
+        report.accept("member " + memberId + " has memory for " + mebibytes(capacity) +
+            " of state, and its group may hold " + mebibytes(stateLimit) +
+            ": the member ends when it runs out of memory. Give it as much as the others have " +
+            "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)");
+    }
+
+    private static String mebibytes(final long bytes)
+    {
+        return String.format("%.1f MiB", bytes / (double)(1 << 20));
+    }
+}

@@ -1,0 +1,135 @@
+package io.ukehi.node;
+
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.internal.EventHistory;
+import io.ukehi.internal.EventLine;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.raft.Role;
+import java.util.Locale;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Handles operators' requests from clients and from the embedding program. Duty-cycle thread; they are rare, so it
+ * allocates.
+ */
+final class NodeAdmin
+{
+    /** Gets the answer to a request. */
+    public interface Answer
+    {
+        /** @param text an explanation for people; may be empty. */
+        void onEnded(AdminCode code, String text);
+
+        default void onEnded(final AdminCode code)
+        {
+            onEnded(code, "");
+        }
+    }
+
+    /** For {@link AdminOperation#TRANSFER_LEADERSHIP}: to the voter whose log is closest. */
+    public static final int ANYBODY = 0;
+
+    private final int nodeId;
+    private final Replica replica;
+    private final Raft raft;
+    private final MemberLinks links;
+    private final MemberChanges changes;
+    private final EventHistory events;
+    private final NanoClock clock;
+    private boolean isReplacedTold;
+
+    /** @param patienceNs how long a change of the members may wait for an earlier one. */
+    public NodeAdmin(
+        final int nodeId,
+        final Replica replica,
+        final MemberLinks links,
+        final long patienceNs,
+        final EventHistory events,
+        final NanoClock clock)
+    {
+        this.nodeId = nodeId;
+        this.replica = replica;
+        this.raft = replica.raft();
+        this.links = links;
+        this.changes = new MemberChanges(nodeId, replica, patienceNs);
+        this.events = events;
+        this.clock = clock;
+    }
+
+    /**
+     * Carries out a request.
+     *
+     * @param operation requested operation.
+     * @param targetId  id of the affected member, if any.
+     * @param member    the new node as {@code ID=HOST:PEERPORT:CLIENTPORT}, if any.
+     * @param answer    called once: now, or when a change of the members has ended.
+     */
+    public void ask(final AdminOperation operation, final int targetId, final String member, final Answer answer)
+    {
+        if (AdminOperation.LIST_MEMBERS != operation)
+        {
+            events.add(EventLine.Level.INFO, ("operator's request: " + operation.name().toLowerCase(Locale.ROOT)
+                .replace('_', ' ') + (targetId > 0 ? " " + targetId : "") + " " + member).strip());
+        }
+        if (replica.isRecovering())
+        {
+            answer.onEnded(AdminCode.RECOVERING);
+            return;
+        }
+        switch (operation)
+        {
+            case TAKE_SNAPSHOT -> answer.onEnded(replica.takeSnapshot() ? AdminCode.STARTED : AdminCode.UNSUPPORTED);
+            case STEP_DOWN -> answer.onEnded(raft.stepDown() ? AdminCode.STARTED : AdminCode.NOT_LEADER);
+            case TRANSFER_LEADERSHIP -> answer.onEnded(transferTo(targetId));
+            case ADD_MEMBER, ADD_LEARNER, REMOVE_MEMBER, REPLACE_MEMBER, PROMOTE_MEMBER ->
+                changes.change(operation, targetId, member, clock.nanoTime(), answer);
+            case LIST_MEMBERS -> answer.onEnded(AdminCode.DONE, changes.describe());
+            case NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);
+        }
+    }
+
+    private AdminCode transferTo(final int targetId)
+    {
+        if (Role.LEADER != raft.role())
+        {
+            return AdminCode.NOT_LEADER;
+        }
+        if (raft.isTransferring())
+        {
+            return AdminCode.BUSY;
+        }
+        final boolean isBegun = ANYBODY == targetId ? raft.transferLeadership() : raft.transferLeadership(targetId);
+        return isBegun ? AdminCode.STARTED : AdminCode.NO_SUCH_MEMBER;
+    }
+
+    /** Work done. */
+    public int doWork(final long nowNs)
+    {
+        return changes.doWork(nowNs) + links.doWork(raft, nowNs);
+    }
+
+    public void onConfiguration(final Configuration configuration, final long index)
+    {
+        links.onConfiguration(configuration, index);
+        if (raft.isReplaced() && !isReplacedTold)
+        {
+            links.onReplaced(nodeId);
+        }
+        isReplacedTold = raft.isReplaced();
+    }
+
+    public void onReconfigured(final ReconfigurationOutcome outcome)
+    {
+        changes.onReconfigured(outcome);
+    }
+
+    /** The node stops. */
+    public void close()
+    {
+        changes.close();
+    }
+}

@@ -1,0 +1,176 @@
+package io.ukehi.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.aeron.DriverSettings;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.aeron.SharedDriver;
+import io.ukehi.internal.transport.AeronPeersContext;
+import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.internal.transport.PeerEndpoint;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that has lost its driver. */
+class NodeAeronTest
+{
+    private static final long HOUR_NS = 3_600_000_000_000L;
+
+    @TempDir
+    private Path directory;
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private volatile boolean isFailing;
+    private SharedDriver shared;
+    private long nowNs;
+    private MediaDriver driver;
+    private NodeAeron aeron;
+
+    private MediaDriver launchDriver()
+    {
+        return MediaDriver.launch(new MediaDriver.Context()
+            .aeronDirectoryName(directory.resolve("driver").toString())
+            .threadingMode(ThreadingMode.SHARED).dirDeleteOnStart(true).dirDeleteOnShutdown(true));
+    }
+
+    private void open(final boolean isExternal)
+    {
+        open(new DriverSettings(1, 0, false, 128, isExternal, !isExternal,
+            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new));
+    }
+
+    private void open(final DriverSettings settings)
+    {
+        aeron = new NodeAeron(
+            settings, new AeronPeersContext().endpoint(new PeerEndpoint(1, "localhost", 1)),
+            new ClientGatewayConfig().nodeId(1), client -> {}, new ErrorLog(errors::add), new DropCounters(),
+            SystemNanoClock.INSTANCE, null);
+        aeron.open();
+        assertEquals(0, errors.size());
+    }
+
+    private void lose()
+    {
+        driver = launchDriver();
+        open(true);
+        driver.close();
+        TestCluster.await(() ->
+        {
+            aeron.doWork(nowNs);
+            return !aeron.isOpen();
+        });
+        assertEquals(1, errors.size());
+        assertTrue(errors.get(0).getMessage().startsWith("the media driver is gone"), errors.get(0)::toString);
+    }
+
+    @AfterEach
+    void close()
+    {
+        aeron.closeLinks();
+        aeron.close();
+        CloseHelper.closeAll(driver, shared);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopWhenAnErrorEndsTheThreadOfTheDriver(final boolean isShared)
+    {
+        final Error fault = new InternalError("a fault occurred in an unsafe memory access");
+        final IdleStrategy failing = NodeDriver.newThreads().awaiting(() ->
+        {
+            if (isFailing)
+            {
+                throw fault;
+            }
+            Thread.yield();
+        });
+        final DriverSettings settings = new DriverSettings(
+            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing);
+        shared = isShared ?
+            new SharedDriver(settings, 2, 0, false, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) : null;
+        open(settings.sharing(shared, 0));
+        isFailing = true;
+        final NetworkException thrown = assertThrows(
+            NetworkException.class, () -> TestCluster.await(() -> aeron.doWork(nowNs) < 0));
+        assertEquals(fault, thrown.getCause());
+    }
+
+    @Test
+    void shouldNoticeThatTheFilesOfAnExternalDriverAreGone()
+    {
+        driver = launchDriver();
+        open(true);
+        IoUtil.delete(directory.resolve("driver").toFile(), false);
+        aeron.doWork(System.nanoTime() + HOUR_NS);
+        assertFalse(aeron.isOpen());
+        assertTrue(errors.get(0).getMessage().endsWith("Start the driver again"), errors::toString);
+    }
+
+    @Test
+    void shouldGiveUpWhenThereIsNoDriverForAMinute()
+    {
+        lose();
+        for (int i = 2; i < NodeAeron.MAX_ATTEMPTS; i++)
+        {
+            nowNs += DriverSettings.ATTEMPT_INTERVAL_NS;
+            assertEquals(0, aeron.doWork(nowNs));
+        }
+        nowNs += DriverSettings.ATTEMPT_INTERVAL_NS;
+        final NetworkException thrown = assertThrows(NetworkException.class, () -> aeron.doWork(nowNs));
+        assertEquals("no media driver runs in " + directory.resolve("driver"), thrown.getMessage());
+    }
+
+    @Test
+    void shouldGoOnWaitingWhenTheProcessStoodStillMeanwhile()
+    {
+        lose();
+        nowNs += HOUR_NS;
+        assertEquals(0, aeron.doWork(nowNs));
+        assertFalse(aeron.isOpen());
+        driver = launchDriver();
+        TestCluster.await(() ->
+        {
+            nowNs += DriverSettings.ATTEMPT_INTERVAL_NS / 1_000;
+            aeron.doWork(nowNs);
+            return aeron.isOpen();
+        });
+        assertEquals(1, errors.size());
+    }
+
+    @Test
+    void shouldLaunchItsDriverAgainWhenSomebodyHasRemovedTheFiles()
+    {
+        open(false);
+        aeron.doWork(System.nanoTime());
+        final File files = directory.resolve("driver").toFile();
+        IoUtil.delete(files, false);
+        TestCluster.await(() ->
+        {
+            aeron.doWork(System.nanoTime());
+            return files.exists();
+        });
+        aeron.doWork(System.nanoTime());
+        assertTrue(aeron.isOpen());
+        assertEquals(1, errors.size(), errors::toString);
+        assertTrue(errors.get(0).getMessage().contains("somebody has removed its files"), errors.get(0)::toString);
+    }
+}
