@@ -2,6 +2,7 @@ package io.ukehi;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -16,6 +17,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
 import io.ukehi.internal.ChunksAhead;
 import io.ukehi.internal.DriverDirectory;
@@ -35,6 +38,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
 import org.junit.jupiter.api.Test;
@@ -179,6 +183,47 @@ class ArchitectureTest
     void shouldHaveNoCyclesBetweenPackages()
     {
         slices().matching(BASE + ".(**)").should().beFreeOfCycles().check(ENGINE);
+    }
+
+    /** Each part of the consensus rules is a row: its main class and the classes that only it uses. */
+    @Test
+    void shouldLetNoPartOfTheConsensusRulesKnowAnother()
+    {
+        final List<List<String>> parts = Stream.of(
+            "Election VoteTally",
+            "Leadership Appender Replicators Replicator SnapshotSender Handover Preference Demotion " +
+            "ConfigurationChange Reconfiguration ReadRounds",
+            "Follower SnapshotReceiver",
+            "Doubt Witnesses Bootstrap",
+            "Introductions Lives",
+            "ReadIndex",
+            "Repair",
+            "SnapshotDigests").map(row -> List.of(row.split(" "))).toList();
+        final String rules = packageOf("internal.consensus");
+        final Function<JavaClass, String> file = type -> type.getName().replaceAll(".*\\.|\\$.*", "");
+        for (final List<String> part : parts)
+        {
+            classes().that().resideInAPackage(rules).and(describe("are in " + part, c -> part.contains(file.apply(c))))
+                .should().onlyHaveDependentClassesThat(describe("are of the same part, connect them, or are outside",
+                    user -> part.contains(file.apply(user)) || "Raft".equals(file.apply(user)) ||
+                        !resideInAPackage(rules).test(user)))
+                .check(ENGINE);
+        }
+        slices().assignedFrom(new SliceAssignment()
+        {
+            @Override
+            public SliceIdentifier getIdentifierOf(final JavaClass type)
+            {
+                return resideInAPackage(rules).test(type) ?
+                    SliceIdentifier.of(file.apply(type)) : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription()
+            {
+                return "the files of the consensus rules";
+            }
+        }).should().beFreeOfCycles().check(ENGINE);
     }
 
     @Test

@@ -98,7 +98,7 @@ final class MutantCatalogue
         add(14, "an append is taken without looking at the entry before it", "internal/consensus/Follower",
             "if (termHere != message.prevTerm && !isKnownSame)",
             "if (RaftLog.UNKNOWN_TERM == termHere && !isKnownSame)");
-        add(18, "a leader of an earlier term is obeyed", "internal/consensus/PeerMessages",
+        add(18, "a leader of an earlier term is obeyed", "internal/consensus/Raft",
             "        if (term < state.term())\n        {\n            CoverageMark.STALE_LEADER_TOLD.hit();",
             "        if (term < 0)\n        {\n            CoverageMark.STALE_LEADER_TOLD.hit();");
         add(43, "what was lost is never sent again", "internal/consensus/Replicator",
@@ -107,9 +107,8 @@ final class MutantCatalogue
             "verifiedIndex = 0;", "verifiedIndex = state.log.lastIndex();");
         add(51, "a follower acknowledges what is not durable", "internal/consensus/Follower",
             "Math.min(verifiedIndex, state.log.durableIndex())", "verifiedIndex");
-        add(13, "acknowledgements of an earlier term count", "internal/consensus/PeerMessages",
-            "else if (message.term == state.term() && Role.LEADER == state.role())",
-            "else if (Role.LEADER == state.role())");
+        add(13, "acknowledgements of an earlier term count", "internal/consensus/Raft",
+            "return message.term == state.term() && state.isLeader();", "return state.isLeader();");
         add(20, "a leader believes that what it sent has arrived", "internal/consensus/Replicator",
             "            matchIndex = index;\n", "            matchIndex = nextIndex - 1;\n");
     }
@@ -119,17 +118,17 @@ final class MutantCatalogue
         add(12, "entries of an earlier term are committed by counting", "internal/consensus/Leadership",
             "if (state.log.termAt(index) == state.term())", "if (true)");
         add(17, "a leader counts its own entry before it is durable", "internal/consensus/Leadership",
-            "state.membership.reached(values, state.log.durableIndex())",
-            "state.membership.reached(values, state.log.lastIndex())");
+            "replicators.reached(Replicator::matchIndex, state.log.durableIndex())",
+            "replicators.reached(Replicator::matchIndex, state.log.lastIndex())");
         add(15, "a heartbeat commits more than it vouches for", "internal/consensus/Follower",
             "state.commitTo(Math.min(leaderCommitIndex, verifiedIndex));",
             "state.commitTo(Math.min(leaderCommitIndex, state.log.lastIndex()));");
         add(37, "a quorum that is one short commits", "internal/consensus/Quorum",
             "return values[size(voters) - 1];", "return values[Math.max(0, size(voters) - 2)];");
         add(25, "a leader begins without an entry of its own", "internal/consensus/Leadership",
-            "        isNoOpDue = true;\n        state.become(Role.LEADER, state.nodeId);\n        appendNoOp();\n",
-            "        state.become(Role.LEADER, state.nodeId);\n");
-        add(31, "a leader issues tokens of another term", "internal/consensus/Leadership",
+            "        state.become(Role.LEADER, state.nodeId);\n        appendNoOp();\n",
+            "        appender.isNoOpDue = false;\n        state.become(Role.LEADER, state.nodeId);\n");
+        add(31, "a leader issues tokens of another term", "internal/consensus/Appender",
             "        tokens.beginTerm(state.term());\n", "");
     }
 
@@ -142,7 +141,7 @@ final class MutantCatalogue
         add(30, "a command under way is called rejected when leadership ends", "internal/replica/Replica",
             "                pending.putAside();\n",
             "                pending.onAppliedTo(Long.MAX_VALUE, 0, superseded);\n");
-        add(63, "a leader stamps the time of its own clock", "internal/consensus/Leadership",
+        add(63, "a leader stamps the time of its own clock", "internal/consensus/Appender",
             "state.clusterClock.stamp(\n" +
             "            state.term(), state.epochNs() + state.wallCorrectionNs, state.log.lastClusterTimeNs())",
             "Math.max(state.epochNs(), state.log.lastClusterTimeNs())");
@@ -237,8 +236,7 @@ final class MutantCatalogue
     private static void tokens()
     {
         add(31, "a leader goes on in a term whose tokens are used up", "internal/consensus/Raft",
-            "        return 0 == tokens.remaining() ? RaftLog.BACK_PRESSURED : leadership.propose(",
-            "        return leadership.propose(");
+            "if (0 == tokens.remaining() || leadership", "if (leadership");
         add(31, "a term whose tokens are used up is not left", "internal/consensus/Raft",
             "            election.standNow(true);\n", "");
     }
@@ -247,19 +245,19 @@ final class MutantCatalogue
     private static void doubt()
     {
         add(48, "a node in doubt votes", "internal/consensus/Election",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);",
+            "isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex);",
             "isUpToDate(request);");
         add(48, "a node in doubt stands", "internal/consensus/Election",
-            "            if (!doubt.mayStand())\n", "            if (false)\n");
+            "            if (!eligibility.mayStand())\n", "            if (false)\n");
         add(48, "a node in doubt vouches for what it has", "internal/consensus/Doubt",
             "return isDoubtful() || !witnesses.isTermKnown() ? NOTHING : index;", "return index;");
         add(48, "a doubt is over with the first entry that is verified", "internal/consensus/Doubt",
             "index >= doubtfulTo && !state.membership", "index > 0 && !state.membership");
         add(48, "a doubt is over before what was sent is durable", "internal/consensus/Follower",
-            "doubt.vouchedFor(durableIndex)",
-            "Math.min(doubt.vouchedFor(verifiedIndex), durableIndex)");
-        add(48, "a cluster's first entry comes before a majority may vote for it", "internal/consensus/Leadership",
-            "vouchingCount(voters) >= wanted && doubt.mayStand()", "true");
+            "eligibility.vouchedFor(durableIndex)",
+            "Math.min(eligibility.vouchedFor(verifiedIndex), durableIndex)");
+        add(48, "a cluster's first entry comes before a majority may vote for it", "internal/consensus/Doubt",
+            "vouchingCount < (bootstrap.isEarly() ? voters : Quorum.size(voters)) || !mayStand()", "false");
         add(48, "a doubt is not kept", "internal/records/DoubtFile",
             "            create(index, storedTerm, newReason);\n", "");
     }
@@ -289,7 +287,7 @@ final class MutantCatalogue
         add(25, "a new leader reads before its own entry is committed", "internal/consensus/ReadRounds",
             "isReady = state.log.termAt(state.commitIndex()) == state.term();", "isReady = true;");
         add(26, "a read is confirmed by an earlier round", "internal/consensus/ReadRounds",
-            "rounds[slot] = leadership.sendHeartbeats();", "rounds[slot] = leadership.answeredRound();");
+            "rounds[slot] = replicators.sendHeartbeats(false);", "rounds[slot] = replicators.answeredRound();");
         add(26, "a follower takes the answer to an earlier question", "internal/consensus/ReadIndex",
             "if (NONE == requestId || reply.requestId != requestId || reply.incarnation != state.config.incarnation)",
             "if (NONE == requestId)");
@@ -298,8 +296,8 @@ final class MutantCatalogue
         add(27, "a lease outlives what voters promise", "internal/consensus/RaftConfig",
             "return electionTimeoutMinNs - readLeaseMarginNs();", "return 2 * electionTimeoutMaxNs;");
         add(27, "a leader that hears a majority has a lease", "internal/consensus/ReadRounds",
-            "state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
-            "!leadership.hasQuorumWithin(state.config.electionTimeoutMaxNs)");
+            "replicators.answeredAgeNs() >= state.config.readLeaseNs()",
+            "replicators.reached(peer -> -peer.silentNs(), 0) < -state.config.electionTimeoutMaxNs");
         add(28, "a read does not wait until what it has to see is applied", "internal/replica/PendingReads",
             "if (!isLost && verdictIndexes[slot] > applier.appliedIndex())", "if (false)");
         add(28, "a read by lease does not wait until all is applied", "internal/replica/PendingReads",
@@ -312,19 +310,14 @@ final class MutantCatalogue
     private static void leases()
     {
         add(27, "a lease is counted from answers, not from when was asked", "internal/consensus/ReadRounds",
-            "state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
-            "!leadership.hasQuorumWithin(state.config.readLeaseNs())");
+            "replicators.answeredAgeNs() >= state.config.readLeaseNs()",
+            "replicators.reached(peer -> -peer.silentNs(), 0) < -state.config.readLeaseNs()");
         MUTANTS.add(new Mutant("a lease goes on while its leader stands still", 27,
-            "internal/consensus/ReadRounds", List.of(
-            new Mutant.Edit("    private boolean isReady;\n",
-                "    private boolean isReady;\n    private final long[] listenedNs = new long[REMEMBERED];\n"),
-            new Mutant.Edit("        sentNs[(int)round & REMEMBERED - 1] = state.nowNs();\n",
-                "        sentNs[(int)round & REMEMBERED - 1] = state.nowNs();\n" +
-                "        listenedNs[(int)round & REMEMBERED - 1] = state.listening.timeNs();\n"),
-            new Mutant.Edit("state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs()",
-                "state.listening.timeNs() - listenedNs[(int)round & REMEMBERED - 1] >= state.config.readLeaseNs()"))));
+            "internal/consensus/Replicators", List.of(
+            new Mutant.Edit("REMEMBERED - 1] = state.nowNs();", "REMEMBERED - 1] = state.listening.timeNs();"),
+            new Mutant.Edit("state.ageNs(sentNs[", "(state.listening.timeNs() - sentNs["))));
         add(27, "a lease is kept though another was asked to stand", "internal/consensus/Handover",
-            "        leadership.reads.barLease();\n", "");
+            "        hasAsked = true;\n", "");
         MUTANTS.add(new Mutant("a read by lease is answered by a clock that was read before it", 27,
             "internal/replica/PendingReads", List.of(
                 new Mutant.Edit("while (arrived.consumerPosition() < arrivedBefore && workCount < limit)",
@@ -391,23 +384,21 @@ final class MutantCatalogue
     private static void members()
     {
         add(32, "members change before an entry of the leader's term is committed",
-            "internal/consensus/ConfigurationChange",
-            "return state.membership.index() <= state.commitIndex() &&\n" +
-            "            state.log.termAt(state.commitIndex()) == state.term();",
-            "return state.membership.index() <= state.commitIndex();");
+            "internal/consensus/RaftState",
+            "return membership.index() <= commitIndex && log.termAt(commitIndex) == term;",
+            "return membership.index() <= commitIndex;");
         add(32, "members change without a joint configuration", "internal/consensus/ConfigurationChange",
             "return append(isSameQuorum ? target : current.joinedWith(target));", "return append(target);");
-        add(33, "members change before the last change is committed", "internal/consensus/ConfigurationChange",
-            "return state.membership.index() <= state.commitIndex() &&\n" +
-            "            state.log.termAt(state.commitIndex()) == state.term();",
-            "return state.log.termAt(state.commitIndex()) == state.term();");
+        add(33, "members change before the last change is committed", "internal/consensus/RaftState",
+            "return membership.index() <= commitIndex && log.termAt(commitIndex) == term;",
+            "return log.termAt(commitIndex) == term;");
         add(34, "who the members are is forgotten at a start", "internal/consensus/RaftState",
             "        readConfigurations(Math.max(log.firstIndex(), membership.index() + 1));\n", "");
         add(34, "a configuration stays in force though its entry is cut", "internal/consensus/RaftState",
             "if (membership.onCut(index))", "if (false)");
         add(35, "a joint configuration is left by who began it or by nobody", "internal/consensus/ConfigurationChange",
-            "if (!isSettled() || leadership.isHoldingBack())",
-            "if (!isSettled() || leadership.isHoldingBack() || begunIndex != state.membership.index())");
+            "if (!state.isSettled() || appender.isHoldingBack())",
+            "if (!state.isSettled() || appender.isHoldingBack() || begunIndex != state.membership.index())");
         add(36, "a snapshot's members are passed over", "internal/consensus/SnapshotReceiver",
             "            state.membership.reset(snapshot.index(), snapshot.configuration());\n", "");
         add(36, "a snapshot tells of members whom nobody knew", "internal/consensus/Membership",
@@ -425,14 +416,14 @@ final class MutantCatalogue
             "if (0 != roundEnd[i] && !hasCaughtUp(i))", "if (false)");
         add(39, "a leader that votes no longer goes on", "internal/consensus/Leadership",
             "if (changes.isRemoved())", "if (false)");
-        add(23, "nothing is known of a member who was one before in this term", "internal/consensus/Leadership",
+        add(23, "nothing is known of a member who was one before in this term", "internal/consensus/Replicators",
             "after[i] = ofThisTerm.get(id);", "after[i] = null;");
         add(9, "a voter knows nobody but its own members", "internal/consensus/Election",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);",
-            "isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex) &&\n" +
+            "isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex);",
+            "isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex) &&\n" +
             "            state.membership.current().isVoter(fromId);");
         add(11, "members change while leadership is handed over", "internal/consensus/ConfigurationChange",
-            "        if (leadership.isHoldingBack())\n", "        if (false)\n");
+            "        if (appender.isHoldingBack())\n", "        if (false)\n");
         add(11, "a transfer of leadership is never given up", "internal/consensus/Handover",
             "if (NO_TARGET != target && state.nowNs() - deadlineNs >= 0)", "if (false)");
     }
@@ -440,7 +431,7 @@ final class MutantCatalogue
     private static void clusters()
     {
         add(40, "an older copy of a directory goes on as if it were none", "internal/consensus/Lives",
-            "if (!isOnDirectory(known, introduction.knownLifeNumber) && doubt.onOlderCopy())", "if (false)");
+            "if (!isOnDirectory(known, introduction.knownLifeNumber) && copies.onOlderCopy())", "if (false)");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
             "return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;", "return false;");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
@@ -458,8 +449,8 @@ final class MutantCatalogue
         add(4, "a candidate that asks again is refused", "internal/consensus/Election",
             "(HardStateStore.NO_VOTE == state.votedFor() || fromId == state.votedFor());",
             "HardStateStore.NO_VOTE == state.votedFor();");
-        add(7, "a higher term in an answer is not obeyed", "internal/consensus/PeerMessages",
-            "            raft.election.follow(message.term, RaftListener.NO_LEADER);\n", "");
+        add(7, "a higher term in an answer is not obeyed", "internal/consensus/Raft",
+            "            election.follow(message.term, RaftListener.NO_LEADER);\n", "");
         add(10, "a node that stood still takes the others for silent", "internal/consensus/ListeningClock",
             "timeNs += heartbeatNs;", "timeNs += lengthNs;");
         add(6, "a node that stands is not refused by those who hear a leader", "internal/consensus/Election",
@@ -496,8 +487,8 @@ final class MutantCatalogue
             "isLeaderConfirmed || haveAllAnswered()", "state.hasLeader() || haveAllAnswered()");
         add(40, "witnesses: a new directory believes any leader", "internal/consensus/Doubt",
             "&& !isClusterFound ", "&& false ");
-        add(40, "suspension: members in doubt confirm reads", "internal/consensus/Leadership",
-            "replicators[i].confirmedRound", "replicators[i].heartbeatSequence");
+        add(40, "suspension: members in doubt confirm reads", "internal/consensus/Replicators",
+            "replicator -> replicator.confirmedRound", "replicator -> replicator.heartbeatSequence");
         add(63, "suspension: a lease outlasts it", "internal/consensus/RaftState",
             "hasJumped = true;", "hasJumped = false;");
     }

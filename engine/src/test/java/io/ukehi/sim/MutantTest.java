@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -65,12 +66,12 @@ class MutantTest
             {
                 new MutantLoader(mutant);
             }
-            catch (final IllegalStateException misfit)
+            catch (final IllegalStateException | NoSuchFileException misfit)
             {
-                misfits.add(misfit.getMessage());
+                misfits.add(mutant + ": " + misfit.getMessage());
             }
         }
-        assertEquals(List.of(), misfits);
+        assertEquals("", String.join("\n", misfits));
         assertTrue(MutantCatalogue.all().size() >= 30);
     }
 }

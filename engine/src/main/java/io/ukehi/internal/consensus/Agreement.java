@@ -16,26 +16,56 @@ import io.ukehi.internal.raft.Configuration;
  */
 final class Agreement
 {
-    private Agreement()
+    private final RaftConfig config;
+    private final Membership membership;
+    private final Peers peers;
+    private boolean isLengthNews = true;
+    /** Of the configuration for which the length was agreed. */
+    private long lengthIndex;
+    private int agreedCommandLength;
+
+    Agreement(final RaftConfig config, final Membership membership, final Peers peers)
     {
+        this.config = config;
+        this.membership = membership;
+        this.peers = peers;
+    }
+
+    /** A member has told another longest command. */
+    void onCommandLength()
+    {
+        isLengthNews = true;
     }
 
     /**
-     * The limit that the leader writes.
-     *
-     * @param current  configuration.
-     * @param nodeId   of the leader.
-     * @param capacity of the leader, in bytes.
-     * @param lives    with the reports of the others.
+     * Longest command that all members accept, as far as known, in bytes. A leader accepts no longer one, so that the
+     * limit does not depend on the leader, and every command fits into every log.
      */
-    static long stateLimit(final Configuration current, final int nodeId, final long capacity, final Lives lives)
+    int maxCommandLength()
     {
-        long least = capacity;
-        long most = capacity;
+        if (isLengthNews || lengthIndex != membership.index())
+        {
+            isLengthNews = false;
+            lengthIndex = membership.index();
+            agreedCommandLength = config.maxCommandLength;
+            for (final int id : membership.current().members())
+            {
+                final int length = peers.of(id).maxCommandLength;
+                agreedCommandLength = 0 == length ? agreedCommandLength : Math.min(agreedCommandLength, length);
+            }
+        }
+        return agreedCommandLength;
+    }
+
+    /** The limit that the leader writes. */
+    long stateLimit(final Configuration current)
+    {
+        long least = config.stateCapacity;
+        long most = config.stateCapacity;
         for (final int id : current.members())
         {
-            final Lives.Peer peer = lives.of(id);
-            if (id != nodeId && peer.isIntroduced)
+            final Peer peer = peers.of(id);
+            if (id != config.nodeId() && peer.isIntroduced)
             {
                 least = Math.min(least, peer.stateCapacity);
                 most = Math.max(most, peer.stateCapacity);
@@ -47,21 +77,16 @@ final class Agreement
     /**
      * The version of the rules that the leader writes. It rises only while all members are there, so that an operator
      * who has stopped a member can still start it with the earlier program.
-     *
-     * @param current  configuration.
-     * @param nodeId   of the leader.
-     * @param known    highest version that the leader knows.
-     * @param lives    with the reports of the others.
      */
-    static int rulesVersion(final Configuration current, final int nodeId, final int known, final Lives lives)
+    int rulesVersion(final Configuration current, final long nowNs)
     {
-        int least = known;
+        int least = config.rulesVersion;
         for (final int id : current.members())
         {
-            final Lives.Peer peer = lives.of(id);
-            if (id != nodeId)
+            final Peer peer = peers.of(id);
+            if (id != config.nodeId())
             {
-                least = peer.isIntroduced && lives.isPresent(peer) ? Math.min(least, peer.rulesVersion) : 0;
+                least = peer.isIntroduced && peers.isPresent(peer, nowNs) ? Math.min(least, peer.rulesVersion) : 0;
             }
         }
         return Math.max(least, current.rulesVersion());

@@ -2,7 +2,6 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.ClusterMemory;
-import io.ukehi.internal.raft.RaftListener;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
@@ -26,7 +25,6 @@ final class Bootstrap
     private static final int TOLD = -1;
 
     private final RaftState state;
-    private final Lives lives;
     private long startNs;
     private long lookAgainNs;
     /** Member from which this one has heard of a cluster, and when; 0 if it has not in this run. */
@@ -39,10 +37,9 @@ final class Bootstrap
     private int[] silent = {};
     private int[] different = {};
 
-    Bootstrap(final RaftState state, final Lives lives)
+    Bootstrap(final RaftState state)
     {
         this.state = state;
-        this.lives = lives;
     }
 
     void start()
@@ -106,18 +103,18 @@ final class Bootstrap
         return isPossible && !wasPossible && state.membership.isFirstVoter();
     }
 
-    private boolean isHeardNew(final Lives.Peer peer)
+    private boolean isHeardNew(final Peer peer)
     {
-        return peer.isIntroduced && peer.isNew && lives.isPresent(peer);
+        return peer.isIntroduced && peer.isNew && state.isPresent(peer);
     }
 
-    private int[] peers(final Predicate<Lives.Peer> predicate)
+    private int[] peers(final Predicate<Peer> predicate)
     {
         int count = 0;
         final int[] ids = new int[state.membership.peerCount()];
         for (int i = 0; i < ids.length; i++)
         {
-            if (predicate.test(lives.of(state.membership.peer(i))))
+            if (predicate.test(state.peers.of(state.membership.peer(i))))
             {
                 ids[count++] = state.membership.peer(i);
             }
@@ -166,10 +163,10 @@ final class Bootstrap
     /** Tells the operator, who must add this member unless the cluster's leader knows it. */
     private void tellOfCluster()
     {
-        if (0 < finderId && RaftListener.NO_LEADER == state.leaderId() &&
+        if (0 < finderId && !state.hasLeader() &&
             state.nowNs() - foundNs >= 3 * state.config.introductionIntervalNs)
         {
-            state.cluster.onClusterFound(finderId, state.memory.foundIdentity(), lives.of(finderId).address);
+            state.cluster.onClusterFound(finderId, state.memory.foundIdentity(), state.peers.of(finderId).address);
             finderId = TOLD;
         }
     }

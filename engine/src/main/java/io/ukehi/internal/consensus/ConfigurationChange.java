@@ -16,20 +16,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ConfigurationChange
 {
     private final RaftState state;
-    private final Leadership leadership;
+    private final Replicators replicators;
+    private final Appender appender;
     private UnsafeBuffer payload = new UnsafeBuffer(new byte[0]);
-    private final Lives lives;
     /** Whether a node has introduced itself since the last check. */
     private boolean isNews;
     /** Index of the configuration that was last searched for members without a log id. */
     private long namedIndex;
     private long begunIndex;
 
-    ConfigurationChange(final RaftState state, final Leadership leadership, final Lives lives)
+    ConfigurationChange(final RaftState state, final Replicators replicators, final Appender appender)
     {
-        this.lives = lives;
         this.state = state;
-        this.leadership = leadership;
+        this.replicators = replicators;
+        this.appender = appender;
     }
 
     /** A term of leadership begins. */
@@ -46,12 +46,12 @@ final class ConfigurationChange
     long appendFirst()
     {
         final Configuration current = state.membership.current();
-        final boolean isForAll = Arrays.stream(current.members()).noneMatch(id -> lives.of(id).isOlderVersion);
-        return 0 == state.config.newIdentity || !isForAll ? leadership.appendNothing() :
+        final boolean isForAll = Arrays.stream(current.members()).noneMatch(id -> state.peers.of(id).isOlderVersion);
+        return 0 == state.config.newIdentity || !isForAll ? appender.appendNothing() :
             append(agreed(named(current).withIdentity(state.config.newIdentity)));
     }
 
-    /** See {@link Raft#changeConfiguration}. */
+    /** Returns the index of the entry that begins the change, or of the one in force, or why there is none. */
     long propose(final Configuration wanted)
     {
         final Configuration current = state.membership.current();
@@ -60,11 +60,11 @@ final class ConfigurationChange
         {
             throw new IllegalArgumentException("a change leads to one set of voters: " + target);
         }
-        if (!isSettled() || current.isJoint())
+        if (!state.isSettled() || current.isJoint())
         {
             return Raft.CHANGE_IN_PROGRESS;
         }
-        if (leadership.isHoldingBack())
+        if (appender.isHoldingBack())
         {
             return RaftLog.BACK_PRESSURED;
         }
@@ -76,13 +76,6 @@ final class ConfigurationChange
         return append(isSameQuorum ? target : current.joinedWith(target));
     }
 
-    /** Whether the present configuration and an entry of this leader's term are committed. */
-    boolean isSettled()
-    {
-        return state.membership.index() <= state.commitIndex() &&
-            state.log.termAt(state.commitIndex()) == state.term();
-    }
-
     private long append(final Configuration configuration)
     {
         final int length = configuration.encodedLength();
@@ -91,12 +84,12 @@ final class ConfigurationChange
             payload = new UnsafeBuffer(new byte[length]);
         }
         configuration.encode(payload, 0);
-        final long index = leadership.append(EntryType.CONFIGURATION, payload, 0, length);
+        final long index = appender.append(EntryType.CONFIGURATION, payload, 0, length);
         if (index > 0)
         {
             begunIndex = index;
             state.membership.onAppended(index, configuration);
-            leadership.onMembers();
+            replicators.onMembers();
             state.announceMembers();
         }
         return index;
@@ -115,7 +108,7 @@ final class ConfigurationChange
     int doWork()
     {
         final Configuration current = state.membership.current();
-        if (!isSettled() || leadership.isHoldingBack())
+        if (!state.isSettled() || appender.isHoldingBack())
         {
             return 0;
         }
@@ -158,8 +151,8 @@ final class ConfigurationChange
         for (int i = 0; isOfUse && i < current.members().length; i++)
         {
             final int id = current.members()[i];
-            final Lives.Peer peer = lives.of(id);
-            final boolean isSaidNow = lives.isPresent(peer) && 0 == peer.otherLife &&
+            final Peer peer = state.peers.of(id);
+            final boolean isSaidNow = state.isPresent(peer) && 0 == peer.otherLife &&
                 peer.membersIndex == state.membership.index();
             final long logId = id == state.nodeId ? state.config.logId :
                 isSaidNow ? peer.logId : Configuration.NO_LOG;
@@ -173,20 +166,19 @@ final class ConfigurationChange
 
     private Configuration agreed(final Configuration of)
     {
-        final int rulesVersion = Agreement.rulesVersion(of, state.nodeId, state.config.rulesVersion, lives);
+        final int rulesVersion = state.agreement.rulesVersion(of, state.nowNs());
         if (rulesVersion != of.rulesVersion())
         {
             CoverageMark.RULES_RAISED.hit();
         }
-        return of.withRulesVersion(rulesVersion)
-            .withStateLimit(Agreement.stateLimit(of, state.nodeId, state.config.stateCapacity, lives));
+        return of.withRulesVersion(rulesVersion).withStateLimit(state.agreement.stateLimit(of));
     }
 
     /** Whether all members are known to be of a version whose clusters have an identity. */
     private boolean isUpgraded(final Configuration current)
     {
         return Arrays.stream(current.members()).allMatch(
-            id -> id == state.nodeId || (lives.of(id).isIntroduced && !lives.of(id).isOlderVersion));
+            id -> id == state.nodeId || (state.peers.of(id).isIntroduced && !state.peers.of(id).isOlderVersion));
     }
 
     private int leave(final Configuration current)
@@ -206,6 +198,6 @@ final class ConfigurationChange
     /** Whether this leader is no longer a voter, and that is committed. */
     boolean isRemoved()
     {
-        return !state.membership.isSelfVoter() && isSettled();
+        return !state.membership.isSelfVoter() && state.isSettled();
     }
 }

@@ -13,13 +13,15 @@ import io.ukehi.internal.raft.Configuration;
 final class Demotion
 {
     private final RaftState state;
-    private final Leadership leadership;
+    private final Replicators replicators;
+    private final Reconfiguration plan;
     private long nextNs;
 
-    Demotion(final RaftState state, final Leadership leadership)
+    Demotion(final RaftState state, final Replicators replicators, final Reconfiguration plan)
     {
         this.state = state;
-        this.leadership = leadership;
+        this.replicators = replicators;
+        this.plan = plan;
     }
 
     /** A term of leadership begins. No member has been silent to this leader yet. */
@@ -36,14 +38,14 @@ final class Demotion
         }
         nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
         final Configuration current = state.membership.current();
-        if (leadership.plan.isUnderWay() || current.isJoint() || !leadership.changes.isSettled())
+        if (plan.isUnderWay() || current.isJoint() || !state.isSettled())
         {
             return;
         }
         final Configuration target = target(current);
         if (null != target)
         {
-            leadership.plan.begin(target);
+            plan.begin(target);
         }
     }
 
@@ -69,13 +71,12 @@ final class Demotion
 
     private long silentNs(final int id)
     {
-        return leadership.replicator(id).silentNs();
+        return replicators.of(id).silentNs();
     }
 
     private boolean isBack(final int id)
     {
-        return silentNs(id) <= state.config.electionTimeoutMinNs &&
-            leadership.replicator(id).matchIndex() >= state.commitIndex();
+        return replicators.of(id).isAnswering() && replicators.of(id).matchIndex() >= state.commitIndex();
     }
 
     /** Whether enough voters remain, and a majority of them answers. */

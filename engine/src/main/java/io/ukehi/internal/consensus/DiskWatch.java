@@ -14,7 +14,8 @@ import io.ukehi.internal.raft.RaftLog;
  */
 final class DiskWatch
 {
-    private final RaftState state;
+    private final RaftConfig config;
+    private final RaftLog log;
     private long watchedIndex;
     private long watchedNs;
     private boolean isWatching;
@@ -26,9 +27,10 @@ final class DiskWatch
     private boolean isFull;
     private long fullSinceNs;
 
-    DiskWatch(final RaftState state)
+    DiskWatch(final RaftConfig config, final RaftLog log)
     {
-        this.state = state;
+        this.config = config;
+        this.log = log;
     }
 
     /** Forgets a full disk, because leadership begins, or an attempt to hand it over was made. */
@@ -38,7 +40,7 @@ final class DiskWatch
     }
 
     /** Receives the result of an append. */
-    void onAppend(final long result)
+    void onAppend(final long result, final long nowNs)
     {
         if (RaftLog.STORAGE_FULL != result)
         {
@@ -47,14 +49,14 @@ final class DiskWatch
         else if (!isFull)
         {
             isFull = true;
-            fullSinceNs = state.nowNs();
+            fullSinceNs = nowNs;
         }
     }
 
     /** Whether there has been no room for any entry for an election timeout, and still is none. */
-    boolean isFullForLong()
+    boolean isFullForLong(final long nowNs)
     {
-        return isFull && state.nowNs() - fullSinceNs >= state.config.electionTimeoutMaxNs && state.log.isFull();
+        return isFull && nowNs - fullSinceNs >= config.electionTimeoutMaxNs && log.isFull();
     }
 
     /** Whether all watched entries were slow for the tolerated time, and have not been quick for as long since. */
@@ -70,47 +72,47 @@ final class DiskWatch
     }
 
     /** Called once in a cycle. Returns whether {@link #isSlow()} has changed. */
-    boolean doWork()
+    boolean doWork(final long nowNs)
     {
-        if (0 == state.config.slowDiskThresholdNs)
+        if (0 == config.slowDiskThresholdNs)
         {
             return false;
         }
         final boolean wasSlow = isSlow;
         // A follower may remove the watched entry.
-        isWatching &= watchedIndex <= state.log.lastIndex();
-        isLate = isWatching && state.nowNs() - watchedNs > state.config.slowDiskThresholdNs;
+        isWatching &= watchedIndex <= log.lastIndex();
+        isLate = isWatching && nowNs - watchedNs > config.slowDiskThresholdNs;
         if (isWatching)
         {
-            isWatching = state.log.durableIndex() < watchedIndex;
+            isWatching = log.durableIndex() < watchedIndex;
             if (isLate || !isWatching)
             {
-                onEntry(watchedNs);
+                onEntry(watchedNs, nowNs);
             }
         }
-        else if (watchedIndex != state.log.lastIndex() && state.log.durableIndex() == state.log.lastIndex())
+        else if (watchedIndex != log.lastIndex() && log.durableIndex() == log.lastIndex())
         {
             // The entry was durable before this class could watch it.
-            watchedIndex = state.log.lastIndex();
-            onEntry(state.nowNs());
+            watchedIndex = log.lastIndex();
+            onEntry(nowNs, nowNs);
         }
-        if (!isWatching && state.log.durableIndex() < state.log.lastIndex())
+        if (!isWatching && log.durableIndex() < log.lastIndex())
         {
             isWatching = true;
-            watchedIndex = state.log.lastIndex();
-            watchedNs = state.nowNs();
+            watchedIndex = log.lastIndex();
+            watchedNs = nowNs;
         }
         return isSlow != wasSlow;
     }
 
-    private void onEntry(final long appendedNs)
+    private void onEntry(final long appendedNs, final long nowNs)
     {
         if (isLate != isRunLate)
         {
             isRunLate = isLate;
             runSinceNs = appendedNs;
         }
-        if (state.nowNs() - runSinceNs >= state.config.slowDiskTimeoutNs)
+        if (nowNs - runSinceNs >= config.slowDiskTimeoutNs)
         {
             isSlow = isRunLate;
         }

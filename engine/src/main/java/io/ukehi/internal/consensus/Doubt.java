@@ -3,7 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.DoubtStore;
-import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.Introduction;
 
 /**
  * A node that may have lost acknowledged entries does not vote, stand for election or acknowledge anything until it has
@@ -43,15 +43,12 @@ import io.ukehi.internal.raft.RaftListener;
  * <b>The price.</b> A node in doubt does not count in any quorum. With a majority in doubt no leader can be elected,
  * and the nodes wait for an operator, because one of them may have the only copy of an acknowledged entry.
  */
-final class Doubt
+final class Doubt implements Eligibility, OlderCopies
 {
-    /** Match index of a node in doubt. 0 would acknowledge an empty log. */
-    static final long NOTHING = -1;
-
     private final RaftState state;
     private final DoubtStore store;
     private final Witnesses witnesses;
-    private Bootstrap bootstrap;
+    private final Bootstrap bootstrap;
     private long doubtfulTo;
     /** Term of the leader that has answered last. */
     private long answeredTerm = -1;
@@ -61,18 +58,13 @@ final class Doubt
     /** Whether this new node has met a leader with entries. */
     private boolean isClusterFound;
 
-    Doubt(final RaftState state, final DoubtStore store, final Witnesses witnesses)
+    Doubt(final RaftState state, final DoubtStore store, final Witnesses witnesses, final Bootstrap bootstrap)
     {
         this.state = state;
         this.store = store;
         this.witnesses = witnesses;
+        this.bootstrap = bootstrap;
         this.doubtfulTo = store.doubtfulTo();
-    }
-
-    /** Sets the part that decides when a new member may help to begin a cluster. */
-    void bootstrap(final Bootstrap newBootstrap)
-    {
-        bootstrap = newBootstrap;
     }
 
     void start()
@@ -85,19 +77,20 @@ final class Doubt
         askAgainNs = state.nowNs();
     }
 
-    boolean isDoubtful()
+    @Override
+    public boolean isDoubtful()
     {
         return DoubtStore.NO_DOUBT != doubtfulTo || state.membership.isSelfReplaced();
     }
 
-    /** Whether this node may be elected. */
-    boolean mayStand()
+    @Override
+    public boolean mayStand()
     {
         return (!isDoubtful() || isBlank()) && witnesses.isOwnLogComplete();
     }
 
-    /** Whether this node may vote for a candidate whose log ends with an entry; 0 if it is empty. */
-    boolean mayVoteFor(final long lastLogTerm, final long lastLogIndex)
+    @Override
+    public boolean mayVoteFor(final long lastLogTerm, final long lastLogIndex)
     {
         return (!isDoubtful() || (isBlank() && 0 == lastLogIndex)) && witnesses.isComplete(lastLogTerm, lastLogIndex);
     }
@@ -115,21 +108,32 @@ final class Doubt
             bootstrap.isPossible;
     }
 
-    /** The leader of a new cluster is about to write the first entry. */
-    void onBegin()
+    @Override
+    public boolean beginCluster(final int vouchingCount)
     {
+        final int voters = state.membership.current().voters().length;
+        if (vouchingCount < (bootstrap.isEarly() ? voters : Quorum.size(voters)) || !mayStand() ||
+            !bootstrap.isWanted())
+        {
+            return false;
+        }
         if (DoubtStore.NO_DOUBT != doubtfulTo)
         {
-            Invariant.check(isBlank(), "who is in doubt leads only a cluster that begins", state.log.lastIndex());
+            Invariant.check(isBlank(), "a node in doubt leads only a cluster that begins", state.log.lastIndex());
             store.clear();
             doubtfulTo = DoubtStore.NO_DOUBT;
         }
+        return true;
     }
 
-    /**
-     * This node's directory is an older copy of itself. Returns false if everything was in doubt already.
-     */
-    boolean onOlderCopy()
+    @Override
+    public void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
+    {
+        witnesses.onAnswer(fromId, said, hasKeptRunning);
+    }
+
+    @Override
+    public boolean onOlderCopy()
     {
         if (store.isNew())
         {
@@ -149,8 +153,8 @@ final class Doubt
         return true;
     }
 
-    /** A leader says that this node has started without entries that it had acknowledged. True if that is news. */
-    boolean onShortLog()
+    @Override
+    public boolean onShortLog()
     {
         return !isLossKnown && onOlderCopy();
     }
@@ -169,7 +173,7 @@ final class Doubt
      */
     int ask()
     {
-        if (!isDoubtful() || answeredTerm == state.term() || RaftListener.NO_LEADER == state.leaderId() ||
+        if (!isDoubtful() || answeredTerm == state.term() || !state.hasLeader() ||
             !witnesses.isTermKnown() || state.nowNs() - askAgainNs < 0)
         {
             return 0;
@@ -208,13 +212,8 @@ final class Doubt
         }
     }
 
-    /**
-     * The index that this node may acknowledge.
-     *
-     * @param index up to which its log equals the current leader's and is durable.
-     * @return the index, or {@link #NOTHING} while in doubt.
-     */
-    long vouchedFor(final long index)
+    @Override
+    public long vouchedFor(final long index)
     {
         if (DoubtStore.NO_DOUBT != doubtfulTo && index >= doubtfulTo && !state.membership.isSelfReplaced())
         {

@@ -15,22 +15,15 @@ import java.util.SplittableRandom;
  * The timeout is drawn once each time the timer is reset, and passes while the node listens ({@link ListeningClock}). A
  * node whose timer runs out first asks whether it would be elected. Only if a majority agrees, it moves the term and
  * stands. A voter refuses while it hears a leader. Otherwise it decides by term and log alone. The candidate need not
- * be a member in its configuration, which may be an old one. A node in {@link Doubt} neither votes nor stands.
+ * be a member in its configuration, which may be an old one. A node in doubt neither votes nor stands.
  */
 final class Election
 {
-    /** Receives the result of an election. */
-    interface Winner
-    {
-        void onElected();
-    }
-
     private final RaftState state;
-    private final Leadership leadership;
-    private final Doubt doubt;
+    private final Office office;
+    private final Eligibility eligibility;
     private final VoteTally tally;
     private final SplittableRandom random;
-    private final Winner winner;
     private VoteKind asking = VoteKind.PRE_VOTE;
     /** End of the timeout by {@link ListeningClock}, which also measures when the leader was heard. */
     private long deadlineNs;
@@ -43,12 +36,11 @@ final class Election
     private boolean renewing;
     long electionCount;
 
-    Election(final RaftState state, final Leadership leadership, final Doubt doubt, final Winner winner)
+    Election(final RaftState state, final Office office, final Eligibility eligibility)
     {
         this.state = state;
-        this.leadership = leadership;
-        this.doubt = doubt;
-        this.winner = winner;
+        this.office = office;
+        this.eligibility = eligibility;
         this.tally = new VoteTally(state.membership);
         this.random = new SplittableRandom(state.config.randomSeed);
     }
@@ -89,7 +81,7 @@ final class Election
                 return waitForALeader();
             }
             renewing = false;
-            if (!doubt.mayStand())
+            if (!eligibility.mayStand())
             {
                 CoverageMark.DOUBTFUL_NODE_WAITS.hit();
                 waitForALeader();
@@ -125,7 +117,7 @@ final class Election
     }
 
     /** Whether this node may ask for votes at all. */
-    boolean mayStand()
+    private boolean mayStand()
     {
         return state.membership.maySelfStand(state.commitIndex());
     }
@@ -164,7 +156,7 @@ final class Election
     /** A cluster can begin, and this node should begin it. The other members wait for it for a moment. */
     void standSoon()
     {
-        if (Role.FOLLOWER == state.role() && RaftListener.NO_LEADER == state.leaderId())
+        if (Role.FOLLOWER == state.role() && !state.hasLeader())
         {
             deadlineNs = state.listening.timeNs();
         }
@@ -174,7 +166,7 @@ final class Election
     private int waitForALeader()
     {
         resetTimer();
-        if (Role.FOLLOWER == state.role() && RaftListener.NO_LEADER == state.leaderId())
+        if (Role.FOLLOWER == state.role() && !state.hasLeader())
         {
             return 0;
         }
@@ -184,9 +176,9 @@ final class Election
 
     private void endLeadership()
     {
-        if (Role.LEADER == state.role())
+        if (state.isLeader())
         {
-            leadership.end();
+            office.end();
         }
     }
 
@@ -208,6 +200,16 @@ final class Election
     {
         stand(VoteKind.VOTE_FORCED);
         renewing = isRenewal && Role.CANDIDATE == state.role();
+    }
+
+    /** The leader hands over to this node (thesis 3.10). */
+    void onTimeoutNow()
+    {
+        if (mayStand() && eligibility.mayStand())
+        {
+            CoverageMark.TIMEOUT_NOW_OBEYED.hit();
+            standNow(false);
+        }
     }
 
     private void stand(final VoteKind kind)
@@ -235,7 +237,7 @@ final class Election
         }
         else
         {
-            winner.onElected();
+            office.begin();
         }
     }
 
@@ -262,7 +264,7 @@ final class Election
         final int fromId = request.peerId;
         final VoteKind kind = request.voteKind;
         final long term = request.term;
-        final boolean isElectable = isUpToDate(request) && doubt.mayVoteFor(request.lastTerm, request.lastIndex);
+        final boolean isElectable = isUpToDate(request) && eligibility.mayVoteFor(request.lastTerm, request.lastIndex);
         if (VoteKind.PRE_VOTE == kind)
         {
             final boolean isRefusedByLoyalty = term > state.term() && isElectable && isLoyal();
@@ -357,9 +359,9 @@ final class Election
     private boolean isLoyal()
     {
         final long minNs = state.config.electionTimeoutMinNs;
-        if (Role.LEADER == state.role())
+        if (state.isLeader())
         {
-            return leadership.hasQuorumWithin(minNs);
+            return office.hasQuorumWithin(minNs);
         }
         return leaderHeard && state.listening.timeNs() - leaderHeardNs < minNs;
     }

@@ -7,7 +7,6 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.Message;
-import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 
 /**
@@ -15,7 +14,7 @@ import io.ukehi.internal.raft.RaftLog;
  * <p>
  * An acknowledgement covers only entries that this term's leader has shown to be equal to its own log: at most the
  * entry before an append plus the entries in it, never the rest of the follower's log. It covers only durable entries,
- * and none while the follower is in {@link Doubt}. At most one is sent in a cycle.
+ * and none while the follower is in doubt. At most one is sent in a cycle.
  * <p>
  * <b>Forks.</b> Every later leader has all committed entries (section 5.4). If a committed entry differs from the
  * leader's, the rules were broken, for example by a copied data directory, and there are two histories. The node
@@ -27,7 +26,7 @@ import io.ukehi.internal.raft.RaftLog;
 final class Follower
 {
     private final RaftState state;
-    private final Doubt doubt;
+    private final Eligibility eligibility;
     private final FencingTokenState tokens;
     final SnapshotReceiver receiver;
     private final EntryCursor entries;
@@ -51,12 +50,12 @@ final class Follower
     private long forkedNs;
     private long forkToldNs;
 
-    Follower(final RaftState state, final Doubt doubt, final FencingTokenState tokens)
+    Follower(final RaftState state, final Eligibility eligibility, final FencingTokenState tokens)
     {
         this.tokens = tokens;
-        this.receiver = new SnapshotReceiver(state, this);
+        this.receiver = new SnapshotReceiver(state, this::onInstalled);
         this.state = state;
-        this.doubt = doubt;
+        this.eligibility = eligibility;
         this.entries = state.log.newCursor();
         this.own = state.log.newCursor();
     }
@@ -97,7 +96,7 @@ final class Follower
     }
 
     /** A snapshot has replaced the log up to an index, or the log already has the same entries. */
-    void onInstalled(final long index)
+    private void onInstalled(final long index)
     {
         follow();
         verifiedIndex = Math.max(verifiedIndex, index);
@@ -330,7 +329,7 @@ final class Follower
 
     private int acknowledge()
     {
-        if (leaderTerm != state.term() || RaftListener.NO_LEADER == state.leaderId())
+        if (leaderTerm != state.term() || !state.hasLeader())
         {
             return 0;
         }
@@ -339,7 +338,7 @@ final class Follower
             return tellOfFork();
         }
         final long durableIndex = Math.min(verifiedIndex, state.log.durableIndex());
-        final long index = doubt.vouchedFor(durableIndex);
+        final long index = eligibility.vouchedFor(durableIndex);
         // The acknowledgement of durable entries also tells that they were accepted. Without it the leader would go on,
         // too, as long as its window has room, so an earlier one would only cost time.
         final boolean isSoonDurable = index == durableIndex && durableIndex < verifiedIndex &&

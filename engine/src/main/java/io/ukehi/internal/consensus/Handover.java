@@ -13,33 +13,37 @@ final class Handover
     private static final int NO_TARGET = 0;
 
     private final RaftState state;
-    private final Leadership leadership;
-    private final Lives lives;
-    private final DiskWatch disk;
+    private final Replicators replicators;
     private int target = NO_TARGET;
     private long deadlineNs;
     private long askDueNs;
     private long giveWayNs;
+    private boolean hasAsked;
 
-    Handover(final RaftState state, final Leadership leadership, final Lives lives, final DiskWatch disk)
+    Handover(final RaftState state, final Replicators replicators)
     {
         this.state = state;
-        this.leadership = leadership;
-        this.lives = lives;
-        this.disk = disk;
+        this.replicators = replicators;
     }
 
     /** A term of leadership begins. */
     void begin()
     {
         target = NO_TARGET;
-        disk.begin();
+        hasAsked = false;
+        state.disk.begin();
         giveWayNs = state.nowNs();
     }
 
     boolean isUnderWay()
     {
         return NO_TARGET != target;
+    }
+
+    /** Whether this leader has asked a peer to stand in this term. That request may still arrive at any time. */
+    boolean hasAsked()
+    {
+        return hasAsked;
     }
 
     void doTimers()
@@ -49,19 +53,19 @@ final class Handover
             CoverageMark.TRANSFER_GIVEN_UP.hit();
             target = NO_TARGET;
         }
-        if (disk.isSlowNow() && state.nowNs() - giveWayNs >= 0)
+        if (state.disk.isSlowNow() && state.nowNs() - giveWayNs >= 0)
         {
             final Replicator successor = successor(false);
-            if (null != successor && isFit(successor) && toSuccessor())
+            if (null != successor && successor.isFit() && toSuccessor())
             {
                 CoverageMark.SLOW_DISK_LEADER_GIVES_WAY.hit();
                 // Commands wait during a transfer, also during one that fails.
                 giveWayNs = state.nowNs() + state.config.slowDiskTimeoutNs;
             }
         }
-        if (disk.isFullForLong())
+        if (state.disk.isFullForLong(state.nowNs()))
         {
-            disk.begin();
+            state.disk.begin();
             final Replicator successor = successor(true);
             if (null != successor && to(successor.peerId))
             {
@@ -98,19 +102,15 @@ final class Handover
     void doWork()
     {
         if (NO_TARGET != target && state.nowNs() - askDueNs >= 0 &&
-            leadership.replicator(target).matchIndex() == state.log.lastIndex() && ask(target))
+            replicators.of(target).matchIndex() == state.log.lastIndex() && ask(target))
         {
             askDueNs = state.nowNs() + state.config.heartbeatIntervalNs;
         }
     }
 
-    /**
-     * Tells all peers how far the log is committed, and asks the voter with the most complete log to stand at once.
-     * This only saves the wait for a timeout.
-     */
+    /** Asks the voter with the most complete log to stand at once. This only saves the wait for a timeout. */
     void leave()
     {
-        leadership.sendHeartbeats();
         final Replicator successor = successor(false);
         if (null != successor)
         {
@@ -120,24 +120,8 @@ final class Handover
 
     private boolean ask(final int targetId)
     {
-        leadership.reads.barLease();
+        hasAsked = true;
         return state.sender.send(state.message(Message.Type.TIMEOUT_NOW, targetId));
-    }
-
-    /** Whether a peer answers, and has reported neither a full disk nor a slow one. */
-    boolean isFit(final Replicator peer)
-    {
-        return isAnswering(peer) && hasRoom(peer) && !lives.of(peer.peerId).isDiskSlow;
-    }
-
-    private boolean hasRoom(final Replicator peer)
-    {
-        return !lives.of(peer.peerId).isDiskFull;
-    }
-
-    private boolean isAnswering(final Replicator peer)
-    {
-        return peer.silentNs() <= state.config.electionTimeoutMinNs;
     }
 
     /** The best of the voters that answer; null if there is none. */
@@ -146,9 +130,9 @@ final class Handover
         Replicator best = null;
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
-            final Replicator peer = leadership.replicator(state.membership.peer(i));
-            if (state.membership.isVoter(i) && isAnswering(peer) && (!isForRoom || hasRoom(peer)) &&
-                (null == best || isBetter(peer, best)))
+            final Replicator peer = replicators.of(state.membership.peer(i));
+            if (state.membership.isVoter(i) && peer.isAnswering() &&
+                !(isForRoom && state.peers.of(peer.peerId).isDiskFull) && (null == best || isBetter(peer, best)))
             {
                 best = peer;
             }
@@ -159,9 +143,9 @@ final class Handover
     /** The disk decides between peers that have all committed entries; then the log, then the newest answer. */
     private boolean isBetter(final Replicator peer, final Replicator other)
     {
-        if (isFit(peer) != isFit(other) && Math.min(peer.matchIndex(), other.matchIndex()) >= state.commitIndex())
+        if (peer.isFit() != other.isFit() && Math.min(peer.matchIndex(), other.matchIndex()) >= state.commitIndex())
         {
-            return isFit(peer);
+            return peer.isFit();
         }
         return peer.matchIndex() == other.matchIndex() ?
             peer.confirmedRound > other.confirmedRound : peer.matchIndex() > other.matchIndex();

@@ -1,7 +1,5 @@
 package io.ukehi.internal.consensus;
 
-import org.agrona.collections.Long2LongHashMap;
-
 /**
  * Hands leadership to a voter of a higher priority when that one has all committed entries and a sound disk. Among
  * equal priorities the voter comes first whose {@link RaftConfig#turn turn} it is. This class tries it only from time
@@ -11,30 +9,23 @@ final class Preference
 {
     /** Time between two attempts, as a multiple of the longest election timeout. */
     private static final int PAUSE = 10;
-    /** Less than any priority. */
-    private static final long UNTOLD = -1;
 
     private final RaftState state;
-    private final Leadership leadership;
-    /** Priorities that peers have reported. */
-    private final Long2LongHashMap priorities = new Long2LongHashMap(UNTOLD);
+    private final Replicators replicators;
+    private final Handover handover;
     private long nextNs;
 
-    Preference(final RaftState state, final Leadership leadership)
+    Preference(final RaftState state, final Replicators replicators, final Handover handover)
     {
         this.state = state;
-        this.leadership = leadership;
+        this.replicators = replicators;
+        this.handover = handover;
     }
 
     /** A term of leadership begins. */
     void begin()
     {
         nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
-    }
-
-    void onPriority(final int fromId, final int priority)
-    {
-        priorities.put(fromId, priority);
     }
 
     void doTimers()
@@ -45,7 +36,7 @@ final class Preference
         }
         nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
         final Replicator preferred = preferred();
-        if (null != preferred && leadership.changes.isSettled() && leadership.handover.to(preferred.peerId))
+        if (null != preferred && state.isSettled() && handover.to(preferred.peerId))
         {
             nextNs = state.nowNs() + PAUSE * state.config.electionTimeoutMaxNs;
         }
@@ -63,10 +54,10 @@ final class Preference
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
             final int id = state.membership.peer(i);
-            final Replicator replicator = leadership.replicator(id);
+            final Replicator replicator = replicators.of(id);
             final boolean isFit = state.membership.isVoter(i) && replicator.matchIndex() >= state.commitIndex() &&
-                leadership.handover.isFit(replicator);
-            final long rank = rank(priorities.get(id), inTurn == id);
+                replicator.isFit();
+            final long rank = rank(state.peers.of(id).priority, inTurn == id);
             if (isFit && rank > highest)
             {
                 highest = rank;

@@ -3,6 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
 import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
 import io.ukehi.internal.raft.Configuration;
@@ -22,8 +23,8 @@ import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
 
 /**
- * The consensus rules of one node. All messages, commands and time enter here, and go on to {@link PeerMessages},
- * {@link Election}, {@link Leadership} with its {@link Replicator}s, or {@link Follower}.
+ * The consensus rules of one node. All messages, commands and time enter here, and go on to a part. A part knows the
+ * {@link RaftState} and small interfaces, never another part. This class connects them.
  * <p>
  * One thread runs a cycle: {@link #onCycle}, then messages and commands in any order, then {@link #doTimers}, {@link
  * #doReplication}, the log's flush and {@link #doProgress}. The outcome depends only on these calls.
@@ -36,20 +37,19 @@ public final class Raft implements PeerHandler
     /** {@link #changeConfiguration}: another change is not committed yet, or this leader's first entry is not. */
     public static final long CHANGE_IN_PROGRESS = -10;
 
-    private final RaftState state;
+    final RaftState state;
     final Leadership leadership;
-    final Election election;
-    final Follower follower;
-    final ReadIndex reads;
+    private final Election election;
+    private final Follower follower;
+    private final ReadIndex reads;
     private final FencingTokenState tokens;
-    final Doubt doubt;
-    final Witnesses witnesses;
-    private final DiskWatch disk;
-    final Lives lives;
-    final Bootstrap bootstrap;
-    final Repair repair;
-    final SnapshotDigests digests;
-    private final PeerMessages messages;
+    private final Doubt doubt;
+    private final Witnesses witnesses;
+    private final Lives lives;
+    private final Introductions introductions;
+    private final Bootstrap bootstrap;
+    private final Repair repair;
+    private final SnapshotDigests digests;
     private boolean isStarted;
 
     /** Log, term and vote are recovered. Fencing tokens continue here where the log ends. */
@@ -68,20 +68,17 @@ public final class Raft implements PeerHandler
         tokens.observe(log.lastToken());
         this.state = new RaftState(config, log, hardState, sender, listener, events);
         this.witnesses = new Witnesses(state);
-        this.disk = new DiskWatch(state);
-        this.doubt = new Doubt(state, doubts, witnesses);
-        this.lives = new Lives(state, doubt, witnesses, disk);
-        this.bootstrap = new Bootstrap(state, lives);
-        doubt.bootstrap(bootstrap);
-        this.repair = new Repair(state);
-        this.leadership = new Leadership(state, tokens, doubt, lives, bootstrap, disk);
-        this.reads = new ReadIndex(state, leadership, listener);
-        leadership.reads(reads.rounds);
-        state.reads = reads;
-        this.election = new Election(state, leadership, doubt, leadership::begin);
+        this.bootstrap = new Bootstrap(state);
+        this.doubt = new Doubt(state, doubts, witnesses, bootstrap);
+        this.lives = new Lives(state, doubt);
+        this.introductions = new Introductions(state, lives, doubt);
+        this.reads = new ReadIndex(state, listener);
+        this.leadership = new Leadership(state, tokens, doubt, reads);
+        this.election = new Election(state, leadership, doubt);
         this.follower = new Follower(state, doubt, tokens);
+        this.repair = new Repair(state);
         this.digests = new SnapshotDigests(state);
-        this.messages = new PeerMessages(this, state);
+        state.onRoleChange = reads::onRoleChange;
     }
 
     /**
@@ -119,22 +116,22 @@ public final class Raft implements PeerHandler
         {
             askWitnesses();
         }
-        if (disk.doWork())
+        if (state.disk.doWork(state.nowNs()))
         {
             // The next leader must know it before it looks for a preferred member.
-            lives.introduceToAll();
+            introductions.introduceToAll();
         }
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
             return election.doTimers();
         }
-        final long dueNs = leadership.dueNs();
+        final long dueNs = leadership.replicators.dueNs();
         if (!leadership.doTimers())
         {
             election.follow(state.term(), RaftListener.NO_LEADER);
             return 1;
         }
-        return dueNs == leadership.dueNs() ? 0 : 1;
+        return dueNs == leadership.replicators.dueNs() ? 0 : 1;
     }
 
     private void askWitnesses()
@@ -147,7 +144,7 @@ public final class Raft implements PeerHandler
         witnesses.doWork();
         if (!witnesses.isTermKnown() && !reads.isAsking())
         {
-            reads.ask();
+            askForRead();
         }
     }
 
@@ -175,13 +172,13 @@ public final class Raft implements PeerHandler
     /** Cluster time of an entry that this node appends in this cycle, if it leads and has appended one before. */
     public long clusterTimeNs()
     {
-        return leadership.timeNs();
+        return leadership.appender.timeNs();
     }
 
     /** Monotonic time of the next election timeout or heartbeat, in nanoseconds. */
     public long timerDueNs()
     {
-        return Role.LEADER == state.role() ? leadership.dueNs() : election.dueNs();
+        return state.isLeader() ? leadership.replicators.dueNs() : election.dueNs();
     }
 
     /**
@@ -190,9 +187,9 @@ public final class Raft implements PeerHandler
      */
     public int doReplication()
     {
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
-            leadership.stopSnapshots();
+            leadership.replicators.stopSnapshots();
             return reads.doWork();
         }
         if (0 == tokens.remaining() && FencingToken.term(tokens.last()) == state.term())
@@ -202,7 +199,7 @@ public final class Raft implements PeerHandler
             CoverageMark.TERM_RENEWED.hit();
             election.standNow(true);
         }
-        return Role.LEADER == state.role() ? leadership.doReplication() : 1;
+        return state.isLeader() ? leadership.doReplication() : 1;
     }
 
     /**
@@ -231,11 +228,16 @@ public final class Raft implements PeerHandler
      */
     public long propose(final int type, final DirectBuffer payload, final int offset, final int length)
     {
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
             return election.isRenewing() ? RaftLog.BACK_PRESSURED : NOT_LEADER;
         }
-        return 0 == tokens.remaining() ? RaftLog.BACK_PRESSURED : leadership.propose(type, payload, offset, length);
+        if (0 == tokens.remaining() || leadership.appender.isHoldingBack())
+        {
+            bootstrap.want();
+            return RaftLog.BACK_PRESSURED;
+        }
+        return leadership.appender.append(type, payload, offset, length);
     }
 
     /**
@@ -248,7 +250,21 @@ public final class Raft implements PeerHandler
     public long askReadIndex()
     {
         bootstrap.want();
-        return reads.ask();
+        return askForRead();
+    }
+
+    private long askForRead()
+    {
+        if (!state.hasLeader())
+        {
+            return NOT_LEADER;
+        }
+        final long ticket = reads.ask();
+        if (state.isLeader())
+        {
+            leadership.reads.ask(ticket);
+        }
+        return ticket;
     }
 
     /**
@@ -260,7 +276,7 @@ public final class Raft implements PeerHandler
      */
     public long leaseReadIndex()
     {
-        return Role.LEADER == state.role() ? leadership.reads.leaseIndex() : -1;
+        return state.isLeader() ? leadership.leaseIndex() : -1;
     }
 
     /**
@@ -270,25 +286,25 @@ public final class Raft implements PeerHandler
      */
     public boolean transferLeadership(final int targetId)
     {
-        return Role.LEADER == state.role() && leadership.handover.to(targetId);
+        return state.isLeader() && leadership.handover.to(targetId);
     }
 
     /** As above, to the voter with the most complete log. Also returns false if no voter has all committed entries. */
     public boolean transferLeadership()
     {
-        return Role.LEADER == state.role() && leadership.handover.toSuccessor();
+        return state.isLeader() && leadership.handover.toSuccessor();
     }
 
     /** Whether a transfer of leadership is under way. */
     public boolean isTransferring()
     {
-        return Role.LEADER == state.role() && leadership.handover.isUnderWay();
+        return state.isLeader() && leadership.handover.isUnderWay();
     }
 
     /** Gives up leadership without a named successor. False if this node does not lead. */
     public boolean stepDown()
     {
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
             return false;
         }
@@ -306,7 +322,7 @@ public final class Raft implements PeerHandler
      */
     public long changeConfiguration(final Configuration target)
     {
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
             return NOT_LEADER;
         }
@@ -327,7 +343,7 @@ public final class Raft implements PeerHandler
      */
     public long reconfigure(final Configuration target)
     {
-        if (Role.LEADER != state.role())
+        if (!state.isLeader())
         {
             return NOT_LEADER;
         }
@@ -344,7 +360,123 @@ public final class Raft implements PeerHandler
     @Override
     public void step(final Message message)
     {
-        messages.step(message);
+        final int fromId = message.peerId;
+        if (message.term < 0 || message.term > RaftConfig.MAX_TERM || fromId == state.nodeId)
+        {
+            state.events.onRefused(fromId, "a term or sender that cannot be");
+            return;
+        }
+        if (!isInTerm(message))
+        {
+            return;
+        }
+        switch (message.type)
+        {
+            case VOTE_REQUEST -> onVoteRequest(message);
+            case VOTE_REPLY -> election.onVoteReply(message, message.isGranted && state.peers.hasItsLog(fromId));
+            case APPEND -> follower.onAppend(message);
+            case HEARTBEAT -> follower.onHeartbeat(message);
+            case SNAPSHOT_OFFER -> follower.receiver.onOffer(message);
+            case SNAPSHOT_CHUNK -> follower.receiver.onChunk(message);
+            case ACK, SNAPSHOT_STATUS, READ_INDEX_REQUEST -> leadership.step(message);
+            case TIMEOUT_NOW -> election.onTimeoutNow();
+            case READ_INDEX_REPLY -> witnesses.onReadIndex(reads.onReply(message));
+            case REPAIR_REQUEST -> repair.onRequest(message);
+            case REPAIR_REPLY ->
+            {
+                doubt.onLeaderLog(fromId, message.term, message.incarnation, message.lastIndex);
+                repair.onReply(message);
+            }
+            case SNAPSHOT_DIGEST -> digests.onTold(fromId, message.index, message.digest);
+        }
+    }
+
+    /** Compares a message's term with this node's (Raft section 5.1). Returns whether the message counts. */
+    private boolean isInTerm(final Message message)
+    {
+        return switch (message.type)
+        {
+            case APPEND -> isOfCurrentLeader(message, follower.isNewAppend(message));
+            case HEARTBEAT -> isOfCurrentLeader(message, follower.isNewHeartbeat(message));
+            // A message about a snapshot does not tell that the leader is alive.
+            case SNAPSHOT_OFFER, SNAPSHOT_CHUNK -> isOfCurrentLeader(message, false);
+            case TIMEOUT_NOW, READ_INDEX_REPLY -> isOfFollowedLeader(message);
+            case ACK, SNAPSHOT_STATUS, READ_INDEX_REQUEST -> isForThisLeader(message);
+            // Votes have their own rules for terms. Committed entries and states are the same in every term.
+            case VOTE_REQUEST, VOTE_REPLY, REPAIR_REQUEST, REPAIR_REPLY, SNAPSHOT_DIGEST -> true;
+        };
+    }
+
+    private boolean isForThisLeader(final Message message)
+    {
+        if (message.term > state.term() && Message.Type.ACK == message.type)
+        {
+            // A leader steps down, and may be elected again in a higher term.
+            election.follow(message.term, RaftListener.NO_LEADER);
+        }
+        return message.term == state.term() && state.isLeader();
+    }
+
+    /**
+     * Handles the term of a leader's message. Returns true if this node now follows its sender. Only a new message
+     * shows that the leader is alive. The network may repeat an old one after the leader's death.
+     */
+    private boolean isOfCurrentLeader(final Message message, final boolean isNew)
+    {
+        final int fromId = message.peerId;
+        final long term = message.term;
+        if (term < state.term())
+        {
+            CoverageMark.STALE_LEADER_TOLD.hit();
+            state.sender.send(state.ack(AckKind.STALE_TERM, fromId));
+            return false;
+        }
+        if (term == state.term() && (state.isLeader() ||
+            (state.hasLeader() && fromId != state.leaderId())))
+        {
+            state.events.onRefused(fromId, "two leaders of one term");
+            return false;
+        }
+        final boolean isFollowed = isOfFollowedLeader(message);
+        if (isNew)
+        {
+            if (!isFollowed)
+            {
+                election.follow(term, fromId);
+            }
+            election.onLeaderContact();
+        }
+        return isNew || isFollowed;
+    }
+
+    private boolean isOfFollowedLeader(final Message message)
+    {
+        return message.term == state.term() && message.peerId == state.leaderId() && Role.FOLLOWER == state.role();
+    }
+
+    private void onVoteRequest(final Message request)
+    {
+        if (state.peers.hasItsLog(request.peerId))
+        {
+            if (request.lastIndex > 0)
+            {
+                onCluster(request.peerId, 0);
+            }
+            election.onVoteRequest(request);
+        }
+    }
+
+    /** Another member belongs to a cluster or has a log, so a new member does not begin another one. */
+    private void onCluster(final int fromId, final long identity)
+    {
+        if (doubt.isNew())
+        {
+            bootstrap.onCluster(fromId, identity);
+            if (!doubt.mayStand() && Role.FOLLOWER != state.role())
+            {
+                election.follow(state.term(), RaftListener.NO_LEADER);
+            }
+        }
     }
 
     /**
@@ -356,7 +488,7 @@ public final class Raft implements PeerHandler
      */
     public boolean introduce(final int toId)
     {
-        final boolean isSent = lives.introduce(toId);
+        final boolean isSent = introductions.introduce(toId);
         digests.tell(toId);
         return isSent;
     }
@@ -364,7 +496,7 @@ public final class Raft implements PeerHandler
     @Override
     public boolean isAdmitted(final int fromId, final long identity, final long life)
     {
-        return lives.isAdmitted(fromId, identity, life);
+        return introductions.isAdmitted(fromId, identity, life);
     }
 
     /**
@@ -375,7 +507,28 @@ public final class Raft implements PeerHandler
      */
     public boolean onIntroduction(final int fromId, final Introduction introduction)
     {
-        return messages.onIntroduction(fromId, introduction);
+        if (introduction.term > RaftConfig.MAX_TERM)
+        {
+            state.events.onRefused(fromId, "a term that cannot be");
+            return false;
+        }
+        final Peer peer = state.peers.of(fromId);
+        final boolean isAccepted = introductions.onIntroduction(peer, introduction);
+        if (doubt.isDoubtful() && !doubt.isNew() && Role.FOLLOWER != state.role())
+        {
+            // This node has just learned that its directory is an older copy.
+            election.follow(state.term(), RaftListener.NO_LEADER);
+        }
+        if (!isAccepted)
+        {
+            return false;
+        }
+        if (!peer.isNew && (!peer.isOlderVersion || state.membership.isAlone()))
+        {
+            onCluster(fromId, introduction.identity);
+        }
+        leadership.changes.onIntroduction();
+        return true;
     }
 
     /** Identity of the cluster that this member belongs to; 0 if it belongs to none, or to one without. */
@@ -387,7 +540,7 @@ public final class Raft implements PeerHandler
     /** Longest command that all members accept, as far as known, in bytes; see {@link RaftConfig}. */
     public int maxCommandLength()
     {
-        return lives.maxCommandLength();
+        return state.agreement.maxCommandLength();
     }
 
     /** A request needs an entry of this leader. A new member without peers begins its cluster now. */
@@ -451,20 +604,20 @@ public final class Raft implements PeerHandler
     /** Highest index that the leader says is committed, as far as this node has heard. */
     public long leaderCommitIndex()
     {
-        return Role.LEADER == state.role() ? state.commitIndex() : follower.leaderCommitIndex;
+        return state.isLeader() ? state.commitIndex() : follower.leaderCommitIndex;
     }
 
     /** Whether this node leads a change of the members that {@link #reconfigure} began, or a joint configuration. */
     public boolean isReconfiguring()
     {
-        return Role.LEADER == state.role() &&
+        return state.isLeader() &&
             (leadership.plan.isUnderWay() || state.membership.current().isJoint());
     }
 
     /** Whether a peer has answered this leader within the longest election timeout; false if this is no leader. */
     public boolean isHeard(final int peerId)
     {
-        final Replicator replicator = Role.LEADER == state.role() ? leadership.replicator(peerId) : null;
+        final Replicator replicator = state.isLeader() ? leadership.replicators.of(peerId) : null;
         return null != replicator && replicator.silentNs() <= state.longestTimeoutNs();
     }
 
@@ -510,7 +663,7 @@ public final class Raft implements PeerHandler
     /** Progress of the slowest snapshot being sent, in percent; -1 if none is sent. */
     public int snapshotSentPercent()
     {
-        return leadership.snapshotSentPercent();
+        return leadership.replicators.snapshotSentPercent();
     }
 
     /** Index of the last snapshot of a leader that replaced this node's state; 0 if there was none since the start. */
@@ -533,13 +686,13 @@ public final class Raft implements PeerHandler
      */
     public long neededFrom(final long least)
     {
-        return Role.LEADER == state.role() ? leadership.neededFrom(least) : Long.MAX_VALUE;
+        return state.isLeader() ? leadership.replicators.neededFrom(least) : Long.MAX_VALUE;
     }
 
     /** Highest index that a peer is known to hold durably; 0 if this node does not lead or the id is no peer's. */
     public long matchIndex(final int peerId)
     {
-        final Replicator replicator = Role.LEADER == state.role() ? leadership.replicator(peerId) : null;
+        final Replicator replicator = state.isLeader() ? leadership.replicators.of(peerId) : null;
         return null == replicator ? 0 : replicator.matchIndex();
     }
 }

@@ -14,6 +14,12 @@ public final class RaftConfig
     /** Most voters that a group may have. */
     public static final int MAX_MEMBERS = Configuration.MAX_VOTERS;
 
+    /** Highest term that fits into a fencing token. */
+    static final long MAX_TERM = FencingToken.MAX_PART;
+
+    /** Most chunks of a snapshot that are sent without an answer. */
+    static final int SNAPSHOT_WINDOW = 64;
+
     private int nodeId;
     Configuration configuration = Configuration.NONE;
     long configurationIndex;
@@ -347,7 +353,4 @@ public final class RaftConfig
             throw new IllegalArgumentException(rule + ": " + value);
         }
     }
-
-    /** Highest term that fits into a fencing token. */
-    static final long MAX_TERM = FencingToken.MAX_PART;
 }

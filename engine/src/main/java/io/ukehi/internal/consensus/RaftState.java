@@ -40,6 +40,9 @@ final class RaftState
     final ClusterClock clusterClock = new ClusterClock();
     final ListeningClock listening;
     final RoundTrips roundTrips;
+    final Peers peers;
+    final Agreement agreement;
+    final DiskWatch disk;
     /** Correction of this node's wall clock, towards the median of all members. */
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
@@ -49,7 +52,7 @@ final class RaftState
     /** Null if a node has no snapshots. */
     SnapshotSink snapshotSink;
     /** Called for a change of role before the node's listener. */
-    ReadIndex reads;
+    Runnable onRoleChange;
     ClusterMemory memory = ClusterMemory.NONE;
     ClusterListener cluster = ClusterListener.NOBODY;
     private final HardStateStore hardState;
@@ -85,6 +88,9 @@ final class RaftState
         this.membership = new Membership(
             config.nodeId(), config.logId, config.configuration, config.configurationIndex);
         this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
+        this.peers = new Peers(membership, config.introductionIntervalNs);
+        this.agreement = new Agreement(config, membership, peers);
+        this.disk = new DiskWatch(config, log);
         this.log = log;
         this.hardState = hardState;
         this.sender = sender;
@@ -214,7 +220,7 @@ final class RaftState
         return nowNs;
     }
 
-    /** As {@link Raft#longestTimeoutNs}. */
+    /** The longest election timeout, which allows for the distance to the other voters. */
     long longestTimeoutNs()
     {
         return config.electionTimeoutMaxNs + 4 * roundTrips.ofVotersNs();
@@ -229,7 +235,7 @@ final class RaftState
         return 2 * config.heartbeatIntervalNs + 4 * roundTrips.ofNs(peerId);
     }
 
-    /** As {@link Raft#ageNs}. */
+    /** Time since a monotonic time; {@link Long#MAX_VALUE} if the wall clock has jumped forward since. */
     long ageNs(final long sinceNs)
     {
         return hasJumped && sinceNs - jumpNs < 0 ? Long.MAX_VALUE : nowNs - sinceNs;
@@ -265,6 +271,22 @@ final class RaftState
         return RaftListener.NO_LEADER != leaderId;
     }
 
+    boolean isLeader()
+    {
+        return Role.LEADER == role;
+    }
+
+    /** Whether the present configuration and an entry of this term are committed. */
+    boolean isSettled()
+    {
+        return membership.index() <= commitIndex && log.termAt(commitIndex) == term;
+    }
+
+    boolean isPresent(final Peer peer)
+    {
+        return peers.isPresent(peer, nowNs);
+    }
+
     long commitIndex()
     {
         return commitIndex;
@@ -295,7 +317,7 @@ final class RaftState
     {
         role = newRole;
         leaderId = newLeaderId;
-        reads.onRoleChange();
+        onRoleChange.run();
         listener.onRoleChange(newRole, term, newLeaderId);
     }
 
@@ -344,6 +366,7 @@ final class RaftState
     void cluster(final ClusterMemory newMemory, final ClusterListener newListener)
     {
         memory = newMemory;
+        peers.memory = newMemory;
         cluster = newListener;
         identity = memory.identity();
         learnIdentity();

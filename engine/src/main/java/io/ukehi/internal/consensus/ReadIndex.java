@@ -8,20 +8,19 @@ import io.ukehi.raft.Role;
 /**
  * Finds the read index for reads without log entries (thesis 6.4), at any node. A request gets a ticket, and later an
  * index. A state with this index includes everything that was committed before the request. A leader uses a round of
- * heartbeats ({@link ReadRounds}). A follower asks its leader, with one request at a time for all waiting tickets.
+ * heartbeats. A follower asks its leader, with one request at a time for all waiting tickets.
  * <p>
  * A request to the leader is never reused: if no answer comes, the next one has a new number and covers later tickets
  * too, and an answer to the old number is ignored. A change of role, term or leader ends all open tickets as lost;
  * their holders ask again.
  */
-final class ReadIndex implements ReadRounds.Listener
+final class ReadIndex implements ReadListener
 {
     private static final long NONE = 0;
     private static final int MAX_DOUBLINGS = 4;
 
     private final RaftState state;
     private final RaftListener listener;
-    final ReadRounds rounds;
     private long lastTicket;
     /** All tickets up to this one are answered or lost. */
     private long settledTicket;
@@ -33,26 +32,16 @@ final class ReadIndex implements ReadRounds.Listener
     /** Of the patience, until an answer comes in time. The leader's voters may be farther than this node can tell. */
     private int doublings;
 
-    ReadIndex(final RaftState state, final Leadership leadership, final RaftListener listener)
+    ReadIndex(final RaftState state, final RaftListener listener)
     {
         this.state = state;
         this.listener = listener;
-        this.rounds = new ReadRounds(state, leadership, this);
     }
 
-    /** As {@link Raft#askReadIndex()}. */
+    /** The ticket for a request. A leader must be known. */
     long ask()
     {
-        if (RaftListener.NO_LEADER == state.leaderId())
-        {
-            return Raft.NOT_LEADER;
-        }
-        lastTicket++;
-        if (Role.LEADER == state.role())
-        {
-            rounds.ask(lastTicket);
-        }
-        return lastTicket;
+        return ++lastTicket;
     }
 
     /** Whether a ticket is open. */
@@ -65,7 +54,7 @@ final class ReadIndex implements ReadRounds.Listener
     int doWork()
     {
         if (settledTicket == lastTicket || Role.FOLLOWER != state.role() ||
-            RaftListener.NO_LEADER == state.leaderId())
+            !state.hasLeader())
         {
             return 0;
         }

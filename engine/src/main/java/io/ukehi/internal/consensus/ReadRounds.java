@@ -3,7 +3,6 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.Message;
-import io.ukehi.internal.raft.RaftListener;
 import java.util.Arrays;
 
 /**
@@ -27,24 +26,13 @@ final class ReadRounds
     /** Greatest number of rounds under way. Later requests share the next one. A power of two. */
     static final int MAX_IN_FLIGHT = 4;
 
-    /** Rounds whose sending times are remembered. A power of two; many more than fit into a lease. */
-    private static final int REMEMBERED = 64;
-
     /** Peers that may have a question open, as many voters and learners as there may be at once. */
     private static final int MAX_ASKERS = 32;
     private static final long NONE = 0;
 
-    /** Called for this node's own questions. */
-    interface Listener
-    {
-        /** Questions up to a ticket are answered; see {@link RaftListener#onReadIndex}. */
-        void onConfirmed(long ticket, long index, long sinceNs);
-    }
-
     private final RaftState state;
-    private final Leadership leadership;
-    private final Listener listener;
-    private final long[] sentNs = new long[REMEMBERED];
+    private final Replicators replicators;
+    private final ReadListener listener;
     // In flight, by number: heartbeat round, commit index and time when it was sent, own questions it answers.
     private final long[] rounds = new long[MAX_IN_FLIGHT];
     private final long[] indexes = new long[MAX_IN_FLIGHT];
@@ -60,12 +48,11 @@ final class ReadRounds
     private final long[] askerIncarnation = new long[MAX_ASKERS];
     private final long[] askerNumber = new long[MAX_ASKERS];
     private boolean isReady;
-    private boolean isLeaseBarred;
 
-    ReadRounds(final RaftState state, final Leadership leadership, final Listener listener)
+    ReadRounds(final RaftState state, final Replicators replicators, final ReadListener listener)
     {
         this.state = state;
-        this.leadership = leadership;
+        this.replicators = replicators;
         this.listener = listener;
     }
 
@@ -75,7 +62,6 @@ final class ReadRounds
         head = tail;
         isAsked = false;
         isReady = false;
-        isLeaseBarred = false;
         Arrays.fill(askerRequestId, NONE);
     }
 
@@ -118,18 +104,6 @@ final class ReadRounds
         return free;
     }
 
-    /** A round of heartbeats goes out. */
-    void onRound(final long round)
-    {
-        sentNs[(int)round & REMEMBERED - 1] = state.nowNs();
-    }
-
-    /** From now on another leader may be elected without waiting for the lease. */
-    void barLease()
-    {
-        isLeaseBarred = true;
-    }
-
     /** Sends a round for what was asked, if there is anything. Work done. */
     int doWork()
     {
@@ -139,7 +113,7 @@ final class ReadRounds
         }
         isAsked = false;
         final int slot = (int)tail++ & MAX_IN_FLIGHT - 1;
-        rounds[slot] = leadership.sendHeartbeats();
+        rounds[slot] = replicators.sendHeartbeats(false);
         indexes[slot] = state.commitIndex();
         askedNs[slot] = state.nowNs();
         tickets[slot] = lastTicket;
@@ -171,7 +145,7 @@ final class ReadRounds
         int workCount = 0;
         if (head < tail)
         {
-            final long confirmed = leadership.answeredRound();
+            final long confirmed = replicators.answeredRound();
             while (head < tail && rounds[(int)head & MAX_IN_FLIGHT - 1] <= confirmed)
             {
                 settle((int)head & MAX_IN_FLIGHT - 1);
@@ -209,13 +183,11 @@ final class ReadRounds
      */
     long leaseIndex()
     {
-        if (!state.config.isReadLease || isLeaseBarred || !isReady())
+        if (!state.config.isReadLease || !isReady())
         {
             return -1;
         }
-        final long round = leadership.answeredRound();
-        final boolean isRemembered = round > 0 && round > leadership.heartbeatRound - REMEMBERED;
-        if (!isRemembered || state.ageNs(sentNs[(int)round & REMEMBERED - 1]) >= state.config.readLeaseNs())
+        if (replicators.answeredAgeNs() >= state.config.readLeaseNs())
         {
             CoverageMark.READ_LEASE_OVER.hit();
             return -1;

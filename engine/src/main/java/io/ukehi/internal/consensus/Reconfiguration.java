@@ -28,7 +28,8 @@ final class Reconfiguration
     private static final int STALL = 40;
 
     private final RaftState state;
-    private final Leadership leadership;
+    private final Replicators replicators;
+    private final ConfigurationChange changes;
     private Configuration target;
     private boolean isFinalStep;
     private int[] newcomers = {};
@@ -41,10 +42,11 @@ final class Reconfiguration
     /** Time until which a majority of the target may be in doubt. */
     private long doubtUntilNs;
 
-    Reconfiguration(final RaftState state, final Leadership leadership)
+    Reconfiguration(final RaftState state, final Replicators replicators, final ConfigurationChange changes)
     {
         this.state = state;
-        this.leadership = leadership;
+        this.replicators = replicators;
+        this.changes = changes;
     }
 
     /** Leadership ends, perhaps because this very plan has removed the leader: one under way is one no more. */
@@ -58,7 +60,7 @@ final class Reconfiguration
 
     private boolean isFinished()
     {
-        return isFinalStep && !state.membership.current().isJoint() && leadership.changes.isSettled();
+        return isFinalStep && !state.membership.current().isJoint() && state.isSettled();
     }
 
     boolean isUnderWay()
@@ -66,19 +68,19 @@ final class Reconfiguration
         return null != target;
     }
 
-    /** See {@link Raft#reconfigure}. */
+    /** Returns the index of the entry that begins the change, or why there is none. */
     long begin(final Configuration wanted)
     {
         if (wanted.isJoint() || 0 == wanted.voters().length)
         {
             throw new IllegalArgumentException("a change leads to one set of voters: " + wanted);
         }
-        if (null != target || state.membership.current().isJoint() || !leadership.changes.isSettled())
+        if (null != target || state.membership.current().isJoint() || !state.isSettled())
         {
             return Raft.CHANGE_IN_PROGRESS;
         }
         final Configuration current = state.membership.current();
-        final long index = leadership.changes.propose(current.withLearnersOf(wanted));
+        final long index = changes.propose(current.withLearnersOf(wanted));
         if (index >= 0)
         {
             target = wanted;
@@ -123,7 +125,7 @@ final class Reconfiguration
     /** Work done. */
     int doWork()
     {
-        if (null == target || !leadership.changes.isSettled())
+        if (null == target || !state.isSettled())
         {
             return 0;
         }
@@ -143,7 +145,7 @@ final class Reconfiguration
                 return 0;
             }
         }
-        if (null == target || !isElectable() || leadership.changes.propose(target) < 0)
+        if (null == target || !isElectable() || changes.propose(target) < 0)
         {
             return 0;
         }
@@ -154,7 +156,7 @@ final class Reconfiguration
     /** Voters of before may be in doubt, too: if this leader were lost, they could not elect the next one. */
     private boolean isElectable()
     {
-        if (leadership.isMajorityVouching(target.voters()))
+        if (replicators.vouchingCount(target.voters()) >= Quorum.size(target.voters().length))
         {
             return true;
         }
@@ -168,7 +170,7 @@ final class Reconfiguration
 
     private boolean hasCaughtUp(final int i)
     {
-        final Replicator replicator = leadership.replicator(newcomers[i]);
+        final Replicator replicator = replicators.of(newcomers[i]);
         Invariant.check(null != replicator, "a newcomer is a peer", newcomers[i]);
         final long match = replicator.matchIndex();
         final long got = match + replicator.snapshot.sentBytes;

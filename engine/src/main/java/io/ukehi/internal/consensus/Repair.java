@@ -4,7 +4,6 @@ import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.DamagedEntryException;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.Message;
-import io.ukehi.raft.Role;
 
 /**
  * Repairs damaged entries of this node's log with those of peers, and sends peers the entries that they need. Committed
@@ -102,7 +101,7 @@ final class Repair
         final boolean isHeld = isAskedFor && fromIndex >= state.log.firstIndex() && fromIndex <= state.commitIndex();
         final Message reply = state.message(Message.Type.REPAIR_REPLY, request.peerId);
         reply.incarnation = request.incarnation;
-        reply.lastIndex = Role.LEADER == state.role() ? state.log.lastIndex() : Message.NOT_LEADING;
+        reply.lastIndex = state.isLeader() ? state.log.lastIndex() : Message.NOT_LEADING;
         state.sender.send(reply.entries(isHeld ? read(fromIndex, request.toIndex) : null));
     }
 

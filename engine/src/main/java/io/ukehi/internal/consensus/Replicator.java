@@ -60,7 +60,7 @@ final class Replicator
     private int lossesInRow;
     /** When the peer last answered something new in this term, by {@link ListeningClock}. */
     private long contactNs;
-    private long incarnation;
+    private long incarnation = NONE;
 
     Replicator(final RaftState state, final int peerId)
     {
@@ -74,23 +74,7 @@ final class Replicator
         this.inflightLength = new int[size];
         this.inflightNext = new long[size];
         this.inflightMask = size - 1;
-    }
-
-    /** A term of leadership begins. Nothing is known about the peer yet. */
-    void begin()
-    {
-        matchIndex = 0;
-        isVouching = false;
-        isForked = false;
-        sequence = 0;
-        acceptedSequence = 0;
-        heartbeatSequence = 0;
-        confirmedRound = 0;
-        incarnation = NONE;
-        lossesInRow = 0;
-        isBehindLog = false;
-        snapshot.stop();
-        contactNs = state.listening.timeNs();
+        this.contactNs = state.listening.timeNs();
         probeFrom(state.log.lastIndex() + 1);
     }
 
@@ -112,6 +96,19 @@ final class Replicator
     long silentNs()
     {
         return state.listening.timeNs() - contactNs;
+    }
+
+    /** Whether the peer has answered within the shortest election timeout. */
+    boolean isAnswering()
+    {
+        return silentNs() <= state.config.electionTimeoutMinNs;
+    }
+
+    /** Whether the peer answers, and has reported neither a full disk nor a slow one. */
+    boolean isFit()
+    {
+        final Peer peer = state.peers.of(peerId);
+        return isAnswering() && !peer.isDiskFull && !peer.isDiskSlow;
     }
 
     /** Sends what the windows allow. */
@@ -229,7 +226,7 @@ final class Replicator
     {
         switch (ack.ackKind)
         {
-            case ACCEPTED -> onAccepted(ack, hasItsLog ? ack.matchIndex : Doubt.NOTHING);
+            case ACCEPTED -> onAccepted(ack, hasItsLog ? ack.matchIndex : Eligibility.NOTHING);
             case REJECTED -> onRejected(ack);
             case FORKED -> onForked(ack);
             case STALE_TERM ->
@@ -242,7 +239,7 @@ final class Replicator
     /**
      * The peer acknowledges its log up to an index.
      *
-     * @param index highest index acknowledged, durable there; {@link Doubt#NOTHING} if the peer is in doubt.
+     * @param index highest index acknowledged, durable there; {@link Eligibility#NOTHING} if the peer is in doubt.
      */
     private void onAccepted(final Message ack, final long index)
     {
@@ -257,7 +254,7 @@ final class Replicator
             state.events.onRefused(peerId, "an acknowledgement of what was never sent");
             return;
         }
-        if (index > Doubt.NOTHING)
+        if (index > Eligibility.NOTHING)
         {
             isVouching = true;
             confirmedRound = Math.max(confirmedRound, ack.heartbeatSequence);

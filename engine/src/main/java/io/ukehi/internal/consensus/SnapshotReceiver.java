@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotStatus;
 import io.ukehi.raft.Role;
+import java.util.function.LongConsumer;
 
 /**
  * Receives a snapshot from the leader (Raft section 7, InstallSnapshot), chunk by chunk and in order. Aeron repairs
@@ -19,7 +20,7 @@ final class SnapshotReceiver
     private static final int STATUS_INTERVAL_CHUNKS = 8;
 
     private final RaftState state;
-    private final Follower follower;
+    private final LongConsumer onInstalled;
     private int leaderId;
     private long leaderTerm;
     private long attempt;
@@ -34,10 +35,11 @@ final class SnapshotReceiver
     /** Index of the last snapshot that was installed; 0 if none was. */
     long installedIndex;
 
-    SnapshotReceiver(final RaftState state, final Follower follower)
+    /** @param onInstalled receives the index up to which the log now equals the leader's. */
+    SnapshotReceiver(final RaftState state, final LongConsumer onInstalled)
     {
         this.state = state;
-        this.follower = follower;
+        this.onInstalled = onInstalled;
     }
 
     /** The leader of this term offers a snapshot. */
@@ -141,7 +143,7 @@ final class SnapshotReceiver
             state.membership.reset(snapshot.index(), snapshot.configuration());
             state.announceMembers();
         }
-        follower.onInstalled(snapshot.index());
+        onInstalled.accept(snapshot.index());
         installedIndex = snapshot.index();
         isStatusDue = true;
         return 1;
@@ -158,7 +160,7 @@ final class SnapshotReceiver
         {
             // The same entry, so the same log up to it (section 5.3), and it is committed.
             CoverageMark.SNAPSHOT_NOT_NEEDED.hit();
-            follower.onInstalled(offered.index());
+            onInstalled.accept(offered.index());
             return tell(SnapshotStatus.INSTALLED, 0, 0, true);
         }
         if (!isCurrent() && !begin())
@@ -178,7 +180,7 @@ final class SnapshotReceiver
         }
         // Otherwise the leader does not wait for room, and the next status will do.
         final boolean hasMoreRoom =
-            sink.chunkLimit() > toldLimit && toldLimit - sink.nextChunk() < SnapshotSender.WINDOW;
+            sink.chunkLimit() > toldLimit && toldLimit - sink.nextChunk() < RaftConfig.SNAPSHOT_WINDOW;
         if (isStatusDue || hasMoreRoom)
         {
             return tell(SnapshotStatus.RECEIVING, sink.nextChunk(), sink.chunkLimit(), false);

@@ -18,9 +18,6 @@ import org.agrona.ExpandableArrayBuffer;
  */
 final class SnapshotSender
 {
-    /** Most chunks that are sent without an answer. */
-    static final int WINDOW = 64;
-
     /**
      * After this many unanswered offers the snapshot, and the log after it, are no longer kept for the peer. The next
      * offer may be a newer one.
@@ -154,7 +151,7 @@ final class SnapshotSender
     {
         long allowance = rate.allowance(state.nowNs());
         int sent = 0;
-        final int to = Math.min(Math.min(chunkLimit, wantedChunk + WINDOW), stream.chunkCount());
+        final int to = Math.min(Math.min(chunkLimit, wantedChunk + RaftConfig.SNAPSHOT_WINDOW), stream.chunkCount());
         while (nextChunk < to && allowance > 0 && stream.isReady(nextChunk))
         {
             final int length = stream.length(nextChunk);

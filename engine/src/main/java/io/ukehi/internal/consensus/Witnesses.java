@@ -151,11 +151,11 @@ final class Witnesses
         }
     }
 
-    /** The leader has answered a request of this life for a read index. */
-    void onLeaderConfirmed()
+    /** The leader has sent a read index. It confirms the leader only if it answers the open request of this life. */
+    void onReadIndex(final boolean isAnswer)
     {
         final Answer answer = answers.get(state.leaderId());
-        isLeaderConfirmed |= null != answer && answer.isSure;
+        isLeaderConfirmed |= isAnswer && null != answer && answer.isSure;
     }
 
     /** The highest term of the voters that have answered. The node moves to it before it calls {@link #doWork}. */
@@ -185,7 +185,7 @@ final class Witnesses
             // This uses up the vote of the term, which an earlier life may have given.
             state.vote(state.nodeId);
         }
-        if (isTimedOut || Role.LEADER == state.role() || (isWitnessed && isOwnLogComplete(false)))
+        if (isTimedOut || state.isLeader() || (isWitnessed && isOwnLogComplete(false)))
         {
             state.memory.isCopy(false);
             isWaiting = false;

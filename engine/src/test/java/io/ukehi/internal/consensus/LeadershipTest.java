@@ -68,7 +68,7 @@ class LeadershipTest
     {
         for (int id = 2; id <= 3; id++)
         {
-            solo.accept(id, 1, solo.raft.leadership.heartbeatRound, 1, solo.log.lastIndex());
+            solo.accept(id, 1, solo.raft.leadership.replicators.heartbeatRound, 1, solo.log.lastIndex());
         }
         solo.cycle();
     }

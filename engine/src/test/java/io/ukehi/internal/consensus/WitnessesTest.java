@@ -173,8 +173,8 @@ class WitnessesTest
         hear(2, answerOf(2, 2, 2, 2));
         hear(3, answerOf(3, 2, 2, 3));
 
-        assertTrue(solo.raft.lives.of(2).isLogShort);
-        assertFalse(solo.raft.lives.of(3).isLogShort);
+        assertTrue(solo.raft.state.peers.of(2).isLogShort);
+        assertFalse(solo.raft.state.peers.of(3).isLogShort);
     }
 
     @Test

@@ -1,0 +1,23 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.raft.Introduction;
+
+/** Receives what introductions say about this node's directory, which may be an older copy of itself. */
+interface OlderCopies
+{
+    /** Whether this node may have lost entries. It tells the others. */
+    boolean isDoubtful();
+
+    /** A peer knows a life that this directory never had. Returns false if everything was in doubt already. */
+    boolean onOlderCopy();
+
+    /** A leader says that this node has started without entries that it had acknowledged. True if that is news. */
+    boolean onShortLog();
+
+    /**
+     * A peer has sent an introduction after this node's start.
+     *
+     * @param hasKeptRunning whether the sender has the life that this directory knew before.
+     */
+    void onAnswer(int fromId, Introduction said, boolean hasKeptRunning);
+}
