@@ -11,12 +11,12 @@ import io.ukehi.internal.Stage;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.BackupStream;
 import io.ukehi.internal.replica.LogSource;
 import io.ukehi.internal.replica.PushSource;
 import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
@@ -89,25 +89,26 @@ final class ClientService implements ClientHandler
         {
             Stage.begin(result, ingressNs);
         }
-        if (SessionGate.FORGED == result || SessionGate.MALFORMED == result)
-        {
-            refusedCount++;
-            return null;
-        }
         return result >= 0 ? null : refusalOf(result);
     }
 
     private ReplyCode refusalOf(final long result)
     {
-        return switch ((int)result)
+        return switch (Refusal.of(result))
         {
-            case (int)RaftLog.BACK_PRESSURED -> COMMAND_LATER;
-            case (int)Raft.NOT_LEADER -> ReplyCode.REJECTED_NOT_LEADER;
-            case (int)Replica.RECOVERING -> ReplyCode.REJECTED_RECOVERING;
-            case (int)SessionGate.NO_SESSION -> ReplyCode.SESSION_LOST;
-            case (int)SessionGate.OUT_OF_ORDER -> ReplyCode.REJECTED_OUT_OF_ORDER;
-            case (int)SessionGate.SESSION_BUSY -> ReplyCode.REJECTED_BACK_PRESSURED;
-            default -> ReplyCode.REJECTED_STORAGE;
+            case BACK_PRESSURED -> COMMAND_LATER;
+            case NOT_LEADER -> ReplyCode.REJECTED_NOT_LEADER;
+            case RECOVERING -> ReplyCode.REJECTED_RECOVERING;
+            case NO_SESSION -> ReplyCode.SESSION_LOST;
+            case OUT_OF_ORDER -> ReplyCode.REJECTED_OUT_OF_ORDER;
+            case SESSION_BUSY -> ReplyCode.REJECTED_BACK_PRESSURED;
+            case STORAGE_FULL -> ReplyCode.REJECTED_STORAGE;
+            case FORGED, MALFORMED ->
+            {
+                refusedCount++;
+                yield null;
+            }
+            default -> throw new IllegalStateException("no command is refused as " + Refusal.of(result));
         };
     }
 
@@ -119,13 +120,14 @@ final class ClientService implements ClientHandler
         {
             return null;
         }
-        return switch ((int)result)
+        return switch (Refusal.of(result))
         {
-            case (int)SessionGate.SESSION_LIMIT -> ConnectCode.SESSION_LIMIT;
-            case (int)Replica.RECOVERING -> ConnectCode.RECOVERING;
-            case (int)Raft.NOT_LEADER -> ConnectCode.REDIRECT;
+            case SESSION_LIMIT -> ConnectCode.SESSION_LIMIT;
+            case RECOVERING -> ConnectCode.RECOVERING;
+            case NOT_LEADER -> ConnectCode.REDIRECT;
             // A full disk may have room later.
-            default -> SESSION_LATER;
+            case BACK_PRESSURED, STORAGE_FULL -> SESSION_LATER;
+            default -> throw new IllegalStateException("no session is refused as " + Refusal.of(result));
         };
     }
 

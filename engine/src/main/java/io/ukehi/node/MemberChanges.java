@@ -5,8 +5,8 @@ import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.raft.Role;
 import java.util.ArrayList;
@@ -247,14 +247,14 @@ final class MemberChanges
             return 1;
         }
         underWay = null;
-        if (Raft.NOT_LEADER == result)
+        if (Refusal.NOT_LEADER.is(result))
         {
             end(AdminCode.NOT_LEADER, "");
             return 1;
         }
         if (nowNs - waitingUntilNs >= 0)
         {
-            end(AdminCode.IN_PROGRESS, RaftLog.STORAGE_FULL == result ? "the leader's disk is full" :
+            end(AdminCode.IN_PROGRESS, Refusal.STORAGE_FULL.is(result) ? "the leader's disk is full" :
                 0 == raft.commitIndex() ? "the cluster waits for all its members to begin: try again" :
                 "the leader is not done with what came before: try again");
             return 1;

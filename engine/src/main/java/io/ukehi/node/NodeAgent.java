@@ -7,6 +7,7 @@ import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.ClientPresence;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.transport.AeronPeers;
@@ -336,19 +337,19 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         final long correlationId, final DirectBuffer payload, final int offset, final int length)
     {
         final long result = replica.propose(payload, offset, length);
-        if (RaftLog.BACK_PRESSURED == result)
+        if (Refusal.BACK_PRESSURED.is(result))
         {
             return false;
         }
-        if (Raft.NOT_LEADER == result)
+        if (Refusal.NOT_LEADER.is(result))
         {
             commands.onEnded(correlationId, CommandOutcome.NOT_LEADER);
         }
-        else if (Replica.RECOVERING == result)
+        else if (Refusal.RECOVERING.is(result))
         {
             commands.onEnded(correlationId, CommandOutcome.RECOVERING);
         }
-        else if (RaftLog.STORAGE_FULL == result)
+        else if (Refusal.STORAGE_FULL.is(result))
         {
             commands.onEnded(correlationId, CommandOutcome.STORAGE_FULL);
         }

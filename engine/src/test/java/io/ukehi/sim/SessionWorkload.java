@@ -4,8 +4,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.check.History;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.ClientPresence;
-import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.kv.KvStatus;
 import io.ukehi.statemachine.CommandHeader;
@@ -210,9 +210,9 @@ final class SessionWorkload implements ClientPresence
 
     private void onCode(final SimNode node, final long clientId, final long sessionId, final long code)
     {
-        Violation.check(SessionGate.FORGED != code && SessionGate.MALFORMED != code,
+        Violation.check(!Refusal.FORGED.is(code) && !Refusal.MALFORMED.is(code),
             "a client's own request is taken for its own", node.id(), code);
-        if (SessionGate.NO_SESSION == code)
+        if (Refusal.NO_SESSION.is(code))
         {
             checkLost(node, sessionId);
             reply(node, clientId, LOST, sessionId, 0);

@@ -3,7 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -62,11 +62,11 @@ final class ConfigurationChange
         }
         if (!state.isSettled() || current.isJoint())
         {
-            return Raft.CHANGE_IN_PROGRESS;
+            return Refusal.CHANGE_IN_PROGRESS.code;
         }
         if (appender.isHoldingBack())
         {
-            return RaftLog.BACK_PRESSURED;
+            return Refusal.BACK_PRESSURED.code;
         }
         if (target.equals(current))
         {

@@ -1,6 +1,7 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 
 /**
  * Watches how long this node's disk takes to make entries durable. A leader's slow disk does not endanger the data, but
@@ -42,7 +43,7 @@ final class DiskWatch
     /** Receives the result of an append. */
     void onAppend(final long result, final long nowNs)
     {
-        if (RaftLog.STORAGE_FULL != result)
+        if (!Refusal.STORAGE_FULL.is(result))
         {
             isFull = false;
         }

@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 
 /**
  * Handles the leader's messages at a follower (Raft section 5.3), and acknowledges them.
@@ -228,7 +229,7 @@ final class Follower
             state.truncateFrom(index);
         }
         final long result = state.log.appendFrames(entries);
-        if (RaftLog.NOT_CONTIGUOUS == result)
+        if (Refusal.NOT_CONTIGUOUS.is(result))
         {
             // The entry before has the same index and term, and another content.
             return fork(index - 1);

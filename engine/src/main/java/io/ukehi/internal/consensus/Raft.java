@@ -17,6 +17,7 @@ import io.ukehi.internal.raft.PeerSender;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.raft.Role;
@@ -31,12 +32,6 @@ import org.agrona.DirectBuffer;
  */
 public final class Raft implements PeerHandler
 {
-    /** {@link #propose}: this node does not lead. Other codes are those of {@link RaftLog}. */
-    public static final long NOT_LEADER = -1;
-
-    /** {@link #changeConfiguration}: another change is not committed yet, or this leader's first entry is not. */
-    public static final long CHANGE_IN_PROGRESS = -10;
-
     final RaftState state;
     final Leadership leadership;
     private final Election election;
@@ -223,19 +218,19 @@ public final class Raft implements PeerHandler
      * @param payload the bytes, copied.
      * @param offset  of the payload.
      * @param length  of the payload in bytes.
-     * @return the entry's index; {@link #NOT_LEADER}; {@link RaftLog#BACK_PRESSURED} while the log has no room,
-     * leadership is being handed over or a new term is being begun; {@link RaftLog#STORAGE_FULL}.
+     * @return the entry's index; {@link Refusal#NOT_LEADER}; {@link Refusal#BACK_PRESSURED} while the log has no room,
+     * leadership is being handed over or a new term is being begun; {@link Refusal#STORAGE_FULL}.
      */
     public long propose(final int type, final DirectBuffer payload, final int offset, final int length)
     {
         if (!state.isLeader())
         {
-            return election.isRenewing() ? RaftLog.BACK_PRESSURED : NOT_LEADER;
+            return election.isRenewing() ? Refusal.BACK_PRESSURED.code : Refusal.NOT_LEADER.code;
         }
         if (0 == tokens.remaining() || leadership.appender.isHoldingBack())
         {
             bootstrap.want();
-            return RaftLog.BACK_PRESSURED;
+            return Refusal.BACK_PRESSURED.code;
         }
         return leadership.appender.append(type, payload, offset, length);
     }
@@ -245,7 +240,7 @@ public final class Raft implements PeerHandler
      * Works in any role. The answer comes in a later cycle: {@link RaftListener#onReadIndex} for this ticket and those
      * before it, or {@link RaftListener#onReadIndexLost}. All requests of a cycle cost one round of heartbeats.
      *
-     * @return a ticket, greater than all before; {@link #NOT_LEADER} if no leader is known.
+     * @return a ticket, greater than all before; {@link Refusal#NOT_LEADER} if no leader is known.
      */
     public long askReadIndex()
     {
@@ -257,7 +252,7 @@ public final class Raft implements PeerHandler
     {
         if (!state.hasLeader())
         {
-            return NOT_LEADER;
+            return Refusal.NOT_LEADER.code;
         }
         final long ticket = reads.ask();
         if (state.isLeader())
@@ -318,20 +313,20 @@ public final class Raft implements PeerHandler
      *
      * @param target not joint.
      * @return index of the entry that begins the change, or of the one in force if it is the target already; what
-     * {@link #propose} returns; {@link #CHANGE_IN_PROGRESS}.
+     * {@link #propose} returns; {@link Refusal#CHANGE_IN_PROGRESS}.
      */
     public long changeConfiguration(final Configuration target)
     {
         if (!state.isLeader())
         {
-            return NOT_LEADER;
+            return Refusal.NOT_LEADER.code;
         }
         bootstrap.want();
         if (leadership.plan.isUnderWay())
         {
-            return CHANGE_IN_PROGRESS;
+            return Refusal.CHANGE_IN_PROGRESS.code;
         }
-        return 0 == tokens.remaining() ? RaftLog.BACK_PRESSURED : leadership.changes.propose(target);
+        return 0 == tokens.remaining() ? Refusal.BACK_PRESSURED.code : leadership.changes.propose(target);
     }
 
     /**
@@ -345,10 +340,10 @@ public final class Raft implements PeerHandler
     {
         if (!state.isLeader())
         {
-            return NOT_LEADER;
+            return Refusal.NOT_LEADER.code;
         }
         bootstrap.want();
-        return 0 == tokens.remaining() ? RaftLog.BACK_PRESSURED : leadership.plan.begin(target);
+        return 0 == tokens.remaining() ? Refusal.BACK_PRESSURED.code : leadership.plan.begin(target);
     }
 
     /** The state machine needs a damaged entry in this cycle; see {@link RaftConfig#repairTimeoutNs}. */

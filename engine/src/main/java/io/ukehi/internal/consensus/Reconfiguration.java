@@ -4,6 +4,7 @@ import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.raft.Refusal;
 import java.util.Arrays;
 
 /**
@@ -77,7 +78,7 @@ final class Reconfiguration
         }
         if (null != target || state.membership.current().isJoint() || !state.isSettled())
         {
-            return Raft.CHANGE_IN_PROGRESS;
+            return Refusal.CHANGE_IN_PROGRESS.code;
         }
         final Configuration current = state.membership.current();
         final long index = changes.propose(current.withLearnersOf(wanted));

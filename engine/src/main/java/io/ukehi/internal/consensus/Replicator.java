@@ -5,6 +5,7 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import org.agrona.BitUtil;
 
 /**
@@ -149,7 +150,7 @@ final class Replicator
         Invariant.check(RaftLog.UNKNOWN_TERM != prevTerm, "the entry before those sent is known", prevIndex);
         final int length = state.log.read(
             nextIndex, state.log.lastIndex(), state.config.maxAppendBytes, entries);
-        if (RaftLog.DAMAGED == length)
+        if (Refusal.DAMAGED.is(length))
         {
             state.onDamagedRead();
             return 0;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.log;
 
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.storage.Storage;
@@ -35,7 +36,7 @@ final class LogReads
      * @param fromIndex first entry wanted; the log has it.
      * @param toIndex   last entry wanted; the log has it. Not before the first.
      * @param maxBytes  limit of the run's length; the first entry may exceed it.
-     * @return its length in bytes, or {@link SegmentedLog#DAMAGED}.
+     * @return its length in bytes, or {@link Refusal#DAMAGED}.
      */
     int read(final long fromIndex, final long toIndex, final int maxBytes, final LogCursor cursor)
     {
@@ -102,7 +103,7 @@ final class LogReads
         {
             onDamaged(segment, sealedReader.damagedIndex);
             cursor.wrap(cursor.room(0), 0, 0, 0);
-            return SegmentedLog.DAMAGED;
+            return Refusal.DAMAGED.code;
         }
         cursor.wrap(cursor.room(0), 0, sealedReader.end, sealedReader.count);
         cursor.remember(segment, chain.generation(), fromIndex + sealedReader.count, end);
@@ -136,7 +137,7 @@ final class LogReads
         if (0 == length)
         {
             damagedIndex = segment.older.damagedIndex();
-            return SegmentedLog.DAMAGED;
+            return Refusal.DAMAGED.code;
         }
         return length;
     }

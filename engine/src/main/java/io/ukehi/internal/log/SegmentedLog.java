@@ -6,6 +6,7 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
@@ -176,7 +177,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         {
             if (!roll())
             {
-                return supply.isFull() ? STORAGE_FULL : BACK_PRESSURED;
+                return supply.isFull() ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
             }
             active = chain.active();
         }
@@ -234,7 +235,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         int position = cursor.frameOffset();
         if (!tail.isFollowedBy(source, position))
         {
-            return NOT_CONTIGUOUS;
+            return Refusal.NOT_CONTIGUOUS.code;
         }
         final long indexBefore = tail.index();
         while (position < cursor.limit())
@@ -253,7 +254,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         }
         if (tail.index() == indexBefore)
         {
-            return supply.isFull() ? STORAGE_FULL : BACK_PRESSURED;
+            return supply.isFull() ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
         }
         return tail.index();
     }

@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
@@ -176,7 +177,7 @@ public final class QuorumRecovery
             index = log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), log.lastClusterTimeNs(),
                 payload, 0, payload.capacity());
         }
-        while (RaftLog.BACK_PRESSURED == index && log.flusher().doWork() > 0);
+        while (Refusal.BACK_PRESSURED.is(index) && log.flusher().doWork() > 0);
         if (index < 0)
         {
             throw new StorageException("there is no room for an entry in the log: " + index);

@@ -4,6 +4,7 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.LockedFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.EntryFrame;
@@ -246,13 +247,13 @@ public final class WalCopy
         {
             index = log.append(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(),
                 entry.payload(), 0, entry.payload().capacity());
-            if (SegmentedLog.BACK_PRESSURED == index)
+            if (Refusal.BACK_PRESSURED.is(index))
             {
                 pump(log);
             }
         }
-        while (SegmentedLog.BACK_PRESSURED == index);
-        if (SegmentedLog.STORAGE_FULL == index)
+        while (Refusal.BACK_PRESSURED.is(index));
+        if (Refusal.STORAGE_FULL.is(index))
         {
             throw new StorageException("no room for the copy");
         }

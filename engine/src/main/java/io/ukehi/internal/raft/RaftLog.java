@@ -14,18 +14,6 @@ public interface RaftLog
     /** Result of {@link #termAt(long)} for an index that the log does not have. */
     long UNKNOWN_TERM = -1;
 
-    /** Nothing was appended: no room is prepared yet. Try again in a later cycle. */
-    long BACK_PRESSURED = -2;
-
-    /** Nothing was appended: the disk is full. */
-    long STORAGE_FULL = -3;
-
-    /** Nothing was appended: the entries do not follow from the log's last one (index, term, token or chained CRC). */
-    long NOT_CONTIGUOUS = -4;
-
-    /** Nothing was read: the entry, or one before it, is damaged. See {@link #damagedIndex()}. */
-    int DAMAGED = -5;
-
     /** Index of the oldest entry held, {@code lastIndex() + 1} if there is none. */
     long firstIndex();
 
@@ -68,7 +56,7 @@ public interface RaftLog
      * @param payload       the bytes, copied.
      * @param offset        of the payload in its buffer.
      * @param length        of the payload in bytes; 0 or more, at most what was configured.
-     * @return the entry's index, {@link #BACK_PRESSURED} or {@link #STORAGE_FULL}.
+     * @return the entry's index, {@link Refusal#BACK_PRESSURED} or {@link Refusal#STORAGE_FULL}.
      */
     long append(int type, long term, long token, long clusterTimeNs, DirectBuffer payload, int offset, int length);
 
@@ -90,7 +78,8 @@ public interface RaftLog
      * @param cursor standing on the entry that gets index {@code lastIndex() + 1}.
      * @return the last entry of the run that was appended, which may lie before its end if room ran out on the way, or
      * if what damage had cut off behind it is part of the log again ({@link #lastIndex()} is higher then); or
-     * {@link #BACK_PRESSURED}, {@link #STORAGE_FULL} or {@link #NOT_CONTIGUOUS}, where nothing was appended.
+     * {@link Refusal#BACK_PRESSURED}, {@link Refusal#STORAGE_FULL} or {@link Refusal#NOT_CONTIGUOUS}, where nothing was
+     * appended.
      */
     long appendFrames(EntryCursor cursor);
 
@@ -108,8 +97,8 @@ public interface RaftLog
      * @param toIndex   last entry wanted; more than {@code lastIndex()} means up to it.
      * @param maxBytes  bound on the run; a larger first entry is still read.
      * @param cursor    filled with the run.
-     * @return length of the run in bytes. 0 if there is nothing to read; {@link #DAMAGED} if the first entry cannot be
-     * read. A run never crosses a segment, and ends before an entry that is damaged.
+     * @return length of the run in bytes. 0 if there is nothing to read; {@link Refusal#DAMAGED} if the first entry
+     * cannot be read. A run never crosses a segment, and ends before an entry that is damaged.
      */
     int read(long fromIndex, long toIndex, int maxBytes, EntryCursor cursor);
 

@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -162,7 +163,7 @@ final class PendingReads
         final int length)
     {
         final long ticket = raft.askReadIndex();
-        if (Raft.NOT_LEADER == ticket)
+        if (Refusal.NOT_LEADER.is(ticket))
         {
             return codeOfLoss(consistency);
         }

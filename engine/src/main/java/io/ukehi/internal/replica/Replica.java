@@ -18,6 +18,7 @@ import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.PeerSender;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -33,16 +34,13 @@ import org.agrona.DirectBuffer;
  * node runs one with real parts; the simulator runs many with simulated ones.
  * <p>
  * A replica first <b>replays</b> its log: it applies the entries that are known to be committed before it takes part.
- * Until then it ignores messages of peers and rejects commands with {@link #RECOVERING}. It applies later entries when
- * a leader reports that they are committed.
+ * Until then it ignores messages of peers and rejects commands with {@link Refusal#RECOVERING}. It applies later
+ * entries when a leader reports that they are committed.
  * <p>
  * A cycle is {@link #onCycle}, then messages and commands in any order, then {@link #doWork()}. One thread.
  */
 public final class Replica
 {
-    /** Result of {@link #propose}: the replica replays its log. Other codes are those of {@link Raft#propose}. */
-    public static final long RECOVERING = -5;
-
     private static final int SESSION_ID_OFFSET = CommandEntryDecoder.sessionIdEncodingOffset();
     private static final int CORRELATION_ID_OFFSET = CommandEntryDecoder.correlationIdEncodingOffset();
 
@@ -170,19 +168,19 @@ public final class Replica
      * @param payload of the entry: session id, correlation id and the user's bytes.
      * @param offset  of the payload in bytes.
      * @param length  of the payload in bytes, 16 or more, at most the longest payload of the log.
-     * @return the entry's index; {@link #RECOVERING}, {@link Raft#NOT_LEADER}, {@link RaftLog#BACK_PRESSURED} or {@link
-     *         RaftLog#STORAGE_FULL}. The listener is called for the command only if an index is returned.
+     * @return the entry's index; {@link Refusal#RECOVERING}, {@link Refusal#NOT_LEADER}, {@link Refusal#BACK_PRESSURED}
+     *         or {@link Refusal#STORAGE_FULL}. The listener is called for the command only if an index is returned.
      */
     public long propose(final DirectBuffer payload, final int offset, final int length)
     {
         Invariant.check(length >= CommandEntryDecoder.BLOCK_LENGTH, "a command names its sender", length);
         if (isRecovering)
         {
-            return RECOVERING;
+            return Refusal.RECOVERING.code;
         }
         if (!pending.hasRoom(length))
         {
-            return Role.LEADER == raft.role() ? RaftLog.BACK_PRESSURED : Raft.NOT_LEADER;
+            return Role.LEADER == raft.role() ? Refusal.BACK_PRESSURED.code : Refusal.NOT_LEADER.code;
         }
         final long index = raft.propose(EntryType.COMMAND, payload, offset, length);
         if (index > 0)

@@ -10,7 +10,7 @@ import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
@@ -33,26 +33,6 @@ public final class SessionGate
 {
     /** Nothing to do: the listener has received the reply, or will receive it because the command is under way. */
     public static final long DONE = 0;
-
-    /**
-     * Result of {@link #propose}: the session has ended, or never existed. The outcome of its open commands is unknown.
-     */
-    public static final long NO_SESSION = -16;
-
-    /** Result of {@link #propose}: the session belongs to another client. */
-    public static final long FORGED = -17;
-
-    /** Result of {@link #propose}: an earlier command is missing, and must be sent first. */
-    public static final long OUT_OF_ORDER = -18;
-
-    /** Result of {@link #propose}: the session has reached its limit of open commands; send this one again later. */
-    public static final long SESSION_BUSY = -19;
-
-    /** Result of {@link #open}: the limit of sessions is reached, or that of their memory. */
-    public static final long SESSION_LIMIT = -20;
-
-    /** Result of {@link #propose}: the numbers in the command are invalid. */
-    public static final long MALFORMED = -21;
 
     private static final long KEEP_ALIVE_INTERVAL_NS = Sessions.MAX_STEP_NS / 2;
     private static final int KEEP_ALIVES_IN_ENTRY = 32;
@@ -107,14 +87,14 @@ public final class SessionGate
      * Opens a session for a client, which may repeat the request.
      *
      * @return {@link #DONE} if the client already has a session, for which the listener was called; the index of the
-     *         entry that will open one; {@link #SESSION_LIMIT}; or as {@link Replica#propose}.
+     *         entry that will open one; {@link Refusal#SESSION_LIMIT}; or as {@link Replica#propose}.
      */
     public long open(final long clientId)
     {
         final long refusal = refusal();
         if (refusal < 0)
         {
-            if (RaftLog.BACK_PRESSURED == refusal)
+            if (Refusal.BACK_PRESSURED.is(refusal))
             {
                 raft.wantEntry();
             }
@@ -134,7 +114,7 @@ public final class SessionGate
         if (sessions.count() + opensUnderWay >= limits.sessionLimit() || !hasMemoryForSession())
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
-            return SESSION_LIMIT;
+            return Refusal.SESSION_LIMIT.code;
         }
         openEntry.wrap(entry, 0)
             .clientId(clientId)
@@ -203,7 +183,7 @@ public final class SessionGate
             offset + SessionCommandEntryDecoder.firstUnansweredEncodingOffset(), LITTLE_ENDIAN);
         if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence)
         {
-            return MALFORMED;
+            return Refusal.MALFORMED.code;
         }
         final SessionState session = sessions.get(sessionId);
         if (null == session)
@@ -212,7 +192,7 @@ public final class SessionGate
         }
         if (session.clientId() != clientId)
         {
-            return FORGED;
+            return Refusal.FORGED.code;
         }
         return propose(session, sequence, firstUnanswered, payload, offset, length);
     }
@@ -222,10 +202,10 @@ public final class SessionGate
         if (sessionId > applier.appliedIndex())
         {
             // A later leader may have opened this session, so this node must not call it lost.
-            return Raft.NOT_LEADER;
+            return Refusal.NOT_LEADER.code;
         }
         CoverageMark.SESSION_LOST_TOLD.hit();
-        return NO_SESSION;
+        return Refusal.NO_SESSION.code;
     }
 
     private long propose(
@@ -245,22 +225,22 @@ public final class SessionGate
         if (sequence > session.nextToPropose(term))
         {
             CoverageMark.GAP_REFUSED.hit();
-            return OUT_OF_ORDER;
+            return Refusal.OUT_OF_ORDER.code;
         }
         final long bytesUnderWay = session.proposedBytes(term);
         if (!session.hasRoomFor(sequence, firstUnanswered) ||
             bytesUnderWay > 0 && bytesUnderWay + length - BLOCK_LENGTH > limits.inflightBytes())
         {
             CoverageMark.SESSION_BUSY.hit();
-            return SESSION_BUSY;
+            return Refusal.SESSION_BUSY.code;
         }
         if (!pending.hasRoom(length) || isGreedy(session, sequence, bytesUnderWay))
         {
-            return RaftLog.BACK_PRESSURED;
+            return Refusal.BACK_PRESSURED.code;
         }
         if (sessions.memory().isFull() && !passesFullMemory(session, firstUnanswered))
         {
-            return SESSION_BUSY;
+            return Refusal.SESSION_BUSY.code;
         }
         final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
         if (index > 0)
@@ -379,12 +359,12 @@ public final class SessionGate
     {
         if (isRecovering.getAsBoolean())
         {
-            return Replica.RECOVERING;
+            return Refusal.RECOVERING.code;
         }
         if (Role.LEADER != raft.role())
         {
-            return Raft.NOT_LEADER;
+            return Refusal.NOT_LEADER.code;
         }
-        return applier.appliedTerm() == raft.term() ? 0 : RaftLog.BACK_PRESSURED;
+        return applier.appliedTerm() == raft.term() ? 0 : Refusal.BACK_PRESSURED.code;
     }
 }

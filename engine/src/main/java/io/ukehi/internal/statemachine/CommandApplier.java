@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -330,7 +331,7 @@ public final class CommandApplier
     private void applyRun(final long toIndex)
     {
         final int length = log.read(state.index + 1, toIndex, MAX_RUN_LENGTH, cursor);
-        if (RaftLog.DAMAGED == length)
+        if (Refusal.DAMAGED.is(length))
         {
             isWaitingForRepair = true;
             return;

@@ -12,7 +12,7 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerMessage;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.List;
@@ -166,7 +166,7 @@ class BootstrapTest
         assertEquals(Role.LEADER, solo.raft.role());
         solo.pass(2 * TIMEOUT_NS);
         assertEquals(0, solo.log.lastIndex());
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("a"));
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("a"));
         solo.cycle();
         assertEquals(2, solo.propose("a"));
         solo.cycle();

@@ -19,6 +19,7 @@ import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.List;
@@ -355,7 +356,7 @@ class DoubtTest
         leader.accept(4, 1, 0);
         leader.cycle();
         assertEquals(0, leader.log.lastIndex());
-        assertEquals(RaftLog.BACK_PRESSURED, leader.propose("early"));
+        assertEquals(Refusal.BACK_PRESSURED.code, leader.propose("early"));
 
         leader.accept(3, 1, 0);
         leader.cycle();

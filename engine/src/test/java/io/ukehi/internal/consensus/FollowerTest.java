@@ -13,6 +13,7 @@ import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.Arrays;
@@ -343,7 +344,7 @@ class FollowerTest
         assertEquals(Role.FOLLOWER, solo.raft.role());
         assertEquals(3, solo.raft.leaderId());
         assertEquals(List.of(1L, 1L, 3L, 3L), solo.terms());
-        assertEquals(Raft.NOT_LEADER, solo.propose("x"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("x"));
     }
 
     // ---- bad messages

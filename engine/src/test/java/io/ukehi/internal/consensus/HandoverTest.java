@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerMessage;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.List;
@@ -26,14 +26,14 @@ class HandoverTest
     {
         final SoloRaft solo = caughtUp();
         assertTrue(solo.raft.transferLeadership(2));
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("x"), "held back");
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("x"), "held back");
         solo.cycle();
 
         assertEquals(List.of(new PeerMessage.TimeoutNow(1, 2, 1)), solo.sender.sent());
         solo.raft.step(voteRequest(2, VoteKind.VOTE_FORCED, 2, 1, 1));
         assertEquals(Role.FOLLOWER, solo.raft.role());
         assertTrue(solo.sender.last(PeerMessage.VoteReply.class).granted());
-        assertEquals(Raft.NOT_LEADER, solo.propose("x"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("x"));
     }
 
     @Test
@@ -74,7 +74,7 @@ class HandoverTest
         {
             solo.pass(TIMEOUT_MAX_NS / 2 - 1);
             solo.accept(2, 1, 2 + i, 1, 1);
-            assertEquals(RaftLog.BACK_PRESSURED, solo.propose("x"));
+            assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("x"));
         }
         solo.pass(2);
         assertEquals(Role.LEADER, solo.raft.role());

@@ -17,7 +17,7 @@ import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftListener;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.List;
@@ -152,9 +152,9 @@ class LeadershipTest
         final SoloRaft solo = new SoloRaft(3).start();
         solo.log.room(0);
         solo.lead();
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("a"));
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("a"));
         solo.log.ampleRoom();
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("a"));
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("a"));
 
         solo.cycle();
         assertEquals(2, solo.propose("a"));
@@ -165,11 +165,11 @@ class LeadershipTest
     void shouldTakeNoCommandWhenItDoesNotLead()
     {
         final SoloRaft solo = new SoloRaft(3).start();
-        assertEquals(Raft.NOT_LEADER, solo.propose("a"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("a"));
         solo.timeOut();
-        assertEquals(Raft.NOT_LEADER, solo.propose("a"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("a"));
         solo.stand();
-        assertEquals(Raft.NOT_LEADER, solo.propose("a"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("a"));
         assertEquals(0, solo.log.lastIndex());
     }
 
@@ -180,7 +180,7 @@ class LeadershipTest
         final SoloRaft solo = new SoloRaft(3).start().lead();
         solo.raft.step(ack(2, AckKind.STALE_TERM, 2, 0, 0, 1, 0, 0, 0, 0));
         assertEquals(2, solo.raft.term());
-        assertEquals(Raft.NOT_LEADER, solo.propose("a"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("a"));
         assertEquals(List.of(1L), solo.terms());
     }
 
@@ -339,7 +339,7 @@ class LeadershipTest
         }
         assertEquals(RaftListener.NO_LEADER, solo.raft.leaderId());
         assertEquals(1, solo.raft.term(), "no term moves by it");
-        assertEquals(Raft.NOT_LEADER, solo.propose("x"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("x"));
     }
 
     @Test
@@ -384,7 +384,7 @@ class LeadershipTest
         solo.log.room(0);
         for (int i = 0; i < 100; i++)
         {
-            assertEquals(isFull ? RaftLog.STORAGE_FULL : RaftLog.BACK_PRESSURED, solo.propose("a"));
+            assertEquals(isFull ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code, solo.propose("a"));
         }
         solo.log.full(false);
         solo.log.ampleRoom();
@@ -431,12 +431,12 @@ class LeadershipTest
         solo.start().lead();
         assertEquals(2, solo.propose("a"));
         assertEquals(3, solo.propose("b"));
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("c"));
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("c"));
 
         solo.cycle();
         assertEquals(Role.CANDIDATE, solo.raft.role());
         assertEquals(2, solo.raft.term());
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("c"), "it waits, and is not turned away");
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("c"), "it waits, and is not turned away");
         assertEquals(VoteKind.VOTE_FORCED, solo.sender.last(PeerMessage.VoteRequest.class).kind());
 
         solo.raft.step(voteReply(2, VoteKind.VOTE_FORCED, 2, 2, true));
@@ -454,10 +454,10 @@ class LeadershipTest
         solo.start().lead();
         solo.propose("a");
         solo.cycle();
-        assertEquals(RaftLog.BACK_PRESSURED, solo.propose("b"));
+        assertEquals(Refusal.BACK_PRESSURED.code, solo.propose("b"));
         solo.pass(TIMEOUT_MAX_NS);
         assertEquals(Role.PRE_CANDIDATE, solo.raft.role());
-        assertEquals(Raft.NOT_LEADER, solo.propose("b"));
+        assertEquals(Refusal.NOT_LEADER.code, solo.propose("b"));
     }
 
     /** A token has 32 bits for the term: the last one is the end of a cluster, not a way back to the first. */

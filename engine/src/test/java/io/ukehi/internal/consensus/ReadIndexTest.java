@@ -13,6 +13,7 @@ import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.PeerMessage;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 import java.util.List;
@@ -179,7 +180,7 @@ class ReadIndexTest
     void shouldRefuseTheQuestionWhenNoLeaderIsKnown()
     {
         solo.start();
-        assertEquals(Raft.NOT_LEADER, solo.raft.askReadIndex());
+        assertEquals(Refusal.NOT_LEADER.code, solo.raft.askReadIndex());
     }
 
     private SoloRaft following()

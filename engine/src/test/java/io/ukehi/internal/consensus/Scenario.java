@@ -4,8 +4,8 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
-import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -208,9 +208,9 @@ final class Scenario
         final int arrow = Arrays.asList(words).indexOf("->");
         final long code = arrow < 0 ? 1 : switch (words[arrow + 1])
         {
-            case "not-leader" -> Raft.NOT_LEADER;
-            case "back-pressured" -> RaftLog.BACK_PRESSURED;
-            case "storage-full" -> RaftLog.STORAGE_FULL;
+            case "not-leader" -> Refusal.NOT_LEADER.code;
+            case "back-pressured" -> Refusal.BACK_PRESSURED.code;
+            case "storage-full" -> Refusal.STORAGE_FULL.code;
             default -> throw new IllegalArgumentException("no such answer: " + words[arrow + 1]);
         };
         for (int i = 2; i < (arrow < 0 ? words.length : arrow); i++)
@@ -241,9 +241,9 @@ final class Scenario
         }
         final long code = switch (words[5])
         {
-            case "not-leader" -> Raft.NOT_LEADER;
-            case "in-progress" -> Raft.CHANGE_IN_PROGRESS;
-            case "back-pressured" -> RaftLog.BACK_PRESSURED;
+            case "not-leader" -> Refusal.NOT_LEADER.code;
+            case "in-progress" -> Refusal.CHANGE_IN_PROGRESS.code;
+            case "back-pressured" -> Refusal.BACK_PRESSURED.code;
             default -> throw new IllegalArgumentException("no such answer: " + words[5]);
         };
         require(code == answer, () -> "the answer is " + answer);

@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
 import io.ukehi.internal.raft.PeerMessage;
+import io.ukehi.internal.raft.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -240,7 +241,7 @@ public final class SimulatedCluster
         guarded(node, node::start);
     }
 
-    /** A command for a node; see {@link Raft#propose}. {@link Raft#NOT_LEADER} if the node is down. */
+    /** A command for a node; see {@link Raft#propose}. {@link Refusal#NOT_LEADER} if the node is down. */
     public long propose(final int id, final String command)
     {
         return ask(id, node -> node.propose(command));
@@ -261,7 +262,7 @@ public final class SimulatedCluster
     private long ask(final int id, final ToLongFunction<SimulatedNode> question)
     {
         final SimulatedNode node = node(id);
-        final long[] answer = {Raft.NOT_LEADER};
+        final long[] answer = {Refusal.NOT_LEADER.code};
         if (isRunning(node))
         {
             guarded(node, () ->

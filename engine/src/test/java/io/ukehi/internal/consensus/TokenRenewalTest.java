@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +32,7 @@ class TokenRenewalTest
             assertTrue(cluster.timeNs() < 20 * SECOND, cluster::toString);
             final String command = "c" + accepted.size();
             final long index = cluster.propose(leader, command);
-            assertTrue(index > 0 || RaftLog.BACK_PRESSURED == index, "never turned away: " + index);
+            assertTrue(index > 0 || Refusal.BACK_PRESSURED.is(index), "never turned away: " + index);
             if (index > 0)
             {
                 accepted.add(command);

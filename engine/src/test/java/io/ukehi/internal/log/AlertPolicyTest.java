@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
@@ -85,7 +86,7 @@ class AlertPolicyTest
             }
             else
             {
-                assertEquals(SegmentedLog.BACK_PRESSURED, result);
+                assertEquals(Refusal.BACK_PRESSURED.code, result);
             }
             member.log.flush();
             member.pump();

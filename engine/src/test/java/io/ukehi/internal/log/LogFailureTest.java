@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
@@ -173,10 +174,10 @@ class LogFailureTest
         {
             index = harness.history.append(harness.log, 400);
         }
-        assertEquals(SegmentedLog.STORAGE_FULL, index);
+        assertEquals(Refusal.STORAGE_FULL.code, index);
         harness.sync();
         harness.check();
-        assertEquals(SegmentedLog.STORAGE_FULL, harness.history.append(harness.log, 400));
+        assertEquals(Refusal.STORAGE_FULL.code, harness.history.append(harness.log, 400));
         // Nothing is left behind of what was tried, and it is not tried all the time.
         assertEquals(1, LogHarness.segmentsIn(disk));
         final long operations = disk.operations();
@@ -188,7 +189,7 @@ class LogFailureTest
         assertTrue(harness.errors.getFirst().getMessage().startsWith("the disk is full"));
 
         disk.capacity(SimDisk.UNBOUNDED);
-        assertEquals(SegmentedLog.STORAGE_FULL, harness.history.append(harness.log, 400));
+        assertEquals(Refusal.STORAGE_FULL.code, harness.history.append(harness.log, 400));
         harness.nowNs += 1_000_000_000L;
         harness.pump();
         harness.append(100);
@@ -212,7 +213,7 @@ class LogFailureTest
             assertTrue(run.next());
             result = harness.log.appendFrames(run);
         }
-        assertEquals(SegmentedLog.STORAGE_FULL, result);
+        assertEquals(Refusal.STORAGE_FULL.code, result);
         assertTrue(leader.history.checkPrefix(harness.log) > 20);
     }
 

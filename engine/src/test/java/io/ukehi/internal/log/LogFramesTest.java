@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.log.Durability;
@@ -64,7 +65,7 @@ class LogFramesTest
             long last = receive();
             if (last < 0)
             {
-                assertEquals(SegmentedLog.BACK_PRESSURED, last);
+                assertEquals(Refusal.BACK_PRESSURED.code, last);
                 follower.pump();
                 continue;
             }
@@ -97,7 +98,7 @@ class LogFramesTest
         send(3, 10, 10_000);
         assertTrue(verify());
         assertTrue(received.next());
-        assertEquals(SegmentedLog.NOT_CONTIGUOUS, follower.log.appendFrames(received));
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, follower.log.appendFrames(received));
         assertEquals(4, follower.log.lastIndex());
         assertTrue(received.next());
         assertTrue(received.next());
@@ -110,15 +111,15 @@ class LogFramesTest
     {
         leader.append(10);
         send(2, 10, 10_000);
-        assertEquals(SegmentedLog.NOT_CONTIGUOUS, receive(), "a gap");
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, receive(), "a gap");
         send(1, 5, 10_000);
         assertEquals(5, receive());
         leader.truncateFrom(5);
         leader.append(3);
         send(6, 7, 10_000);
-        assertEquals(SegmentedLog.NOT_CONTIGUOUS, receive(), "right index, but another entry before it");
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, receive(), "right index, but another entry before it");
         send(5, 7, 10_000);
-        assertEquals(SegmentedLog.NOT_CONTIGUOUS, receive(), "an index that is taken");
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, receive(), "an index that is taken");
         follower.log.truncateFrom(5);
         assertEquals(7, receive());
         leader.history.checkEqual(follower.log);

@@ -3,6 +3,7 @@ package io.ukehi.internal.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
@@ -83,7 +84,7 @@ public final class LogHarness implements AutoCloseable
     public void appendOne(final int payloadLength)
     {
         long index = history.append(log, payloadLength);
-        if (index == SegmentedLog.BACK_PRESSURED)
+        if (index == Refusal.BACK_PRESSURED.code)
         {
             pump();
             index = history.append(log, payloadLength);

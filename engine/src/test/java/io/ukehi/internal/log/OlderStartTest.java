@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.offline.SegmentReport;
 import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.OlderLogs;
@@ -273,7 +274,7 @@ class OlderStartTest
         final LogCursor cursor = new LogCursor();
         final long damaged = second.lastIndex();
         assertEquals(damaged - 1, readFrom(harness.log, damaged - 1, cursor));
-        assertEquals(SegmentedLog.DAMAGED, harness.log.read(damaged, damaged, 10_000, cursor));
+        assertEquals(Refusal.DAMAGED.code, harness.log.read(damaged, damaged, 10_000, cursor));
         assertEquals(damaged, harness.log.damagedIndex());
         assertThrows(StorageException.class, () -> harness.log.frameCrcAt(damaged));
         // Of the next segment it is known what stands before.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
@@ -75,7 +76,7 @@ class ScrubAndRepairTest
         while (index <= harness.log.lastIndex())
         {
             final int length = harness.log.read(index, Long.MAX_VALUE, 700, cursor);
-            if (SegmentedLog.DAMAGED == length)
+            if (Refusal.DAMAGED.is(length))
             {
                 return harness.log.damagedIndex();
             }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.OtherProcess;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Storage;
@@ -251,9 +252,9 @@ class SegmentedLogTest
         {
             index = harness.history.append(harness.log, 500);
         }
-        assertEquals(SegmentedLog.BACK_PRESSURED, index);
+        assertEquals(Refusal.BACK_PRESSURED.code, index);
         final long last = harness.log.lastIndex();
-        assertEquals(SegmentedLog.BACK_PRESSURED, harness.history.append(harness.log, 500));
+        assertEquals(Refusal.BACK_PRESSURED.code, harness.history.append(harness.log, 500));
         harness.check();
         assertEquals(last + 1, harness.history.append(harness.log, 4), "a small one still fits");
         harness.pump();

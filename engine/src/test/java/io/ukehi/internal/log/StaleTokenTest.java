@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
@@ -63,7 +64,7 @@ class StaleTokenTest
         assertFalse(node.log.verify(received, frames, 0, 2 * FRAME_LENGTH), "within a message");
         assertTrue(node.log.verify(received, frames, FRAME_LENGTH, FRAME_LENGTH), "intact by itself");
         assertTrue(received.next());
-        assertEquals(SegmentedLog.NOT_CONTIGUOUS, node.log.appendFrames(received), "behind the last entry");
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, node.log.appendFrames(received), "behind the last entry");
         assertEquals(1, node.log.lastIndex());
         assertEquals(1, reopenWithSecondOnDisk(), "found on the disk");
     }

@@ -31,7 +31,7 @@ public abstract sealed class FaultyLog implements RaftLog permits InMemoryLog
         isFlushHeld = isHeld;
     }
 
-    /** Whether the disk is full: appends get {@link RaftLog#STORAGE_FULL}. */
+    /** Whether the disk is full: appends get {@link Refusal#STORAGE_FULL}. */
     public void full(final boolean isFullNow)
     {
         isFull = isFullNow;
@@ -43,7 +43,7 @@ public abstract sealed class FaultyLog implements RaftLog permits InMemoryLog
         return isFull;
     }
 
-    /** For how many more entries there is room, then {@link RaftLog#BACK_PRESSURED}. */
+    /** For how many more entries there is room, then {@link Refusal#BACK_PRESSURED}. */
     public void room(final int entries)
     {
         room = entries;

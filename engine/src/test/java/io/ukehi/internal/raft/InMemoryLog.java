@@ -23,7 +23,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class InMemoryLog extends FaultyLog
 {
-
     private final InMemoryFrames frames = new InMemoryFrames();
     private final ArrayDeque<Long> flushes = new ArrayDeque<>();
     private UnsafeBuffer buffer = new UnsafeBuffer(new byte[1024]);
@@ -298,11 +297,11 @@ public final class InMemoryLog extends FaultyLog
         touchDisk();
         if (isFull)
         {
-            return STORAGE_FULL;
+            return Refusal.STORAGE_FULL.code;
         }
         if (0 == room)
         {
-            return BACK_PRESSURED;
+            return Refusal.BACK_PRESSURED.code;
         }
         final int frame = claim(HEADER_LENGTH + length);
         buffer.putInt(frame, HEADER_LENGTH + length);
@@ -379,18 +378,18 @@ public final class InMemoryLog extends FaultyLog
         touchDisk();
         if (isFull)
         {
-            return STORAGE_FULL;
+            return Refusal.STORAGE_FULL.code;
         }
         final boolean isNext = 0 == lastIndex ?
             1 == bytes.getLong(frame + INDEX_OFFSET) && 0 == bytes.getInt(frame + PREVIOUS_CRC_OFFSET) :
             InMemoryFrames.follows(bytes, frame, buffer, offsetOf(lastIndex));
         if (!isNext)
         {
-            return NOT_CONTIGUOUS;
+            return Refusal.NOT_CONTIGUOUS.code;
         }
         if (0 == room)
         {
-            return BACK_PRESSURED;
+            return Refusal.BACK_PRESSURED.code;
         }
         final int runEnd = cursor.offset() + cursor.length();
         while (frame < runEnd && room > 0)
@@ -446,7 +445,7 @@ public final class InMemoryLog extends FaultyLog
         {
             damagedIndex = fromIndex;
             ((InMemoryCursor)cursor).fill(buffer, 0, 0, 0, true);
-            return DAMAGED;
+            return Refusal.DAMAGED.code;
         }
         final long segmentEnd = fromIndex + entriesPerSegment - 1 - (fromIndex - 1) % entriesPerSegment;
         final long to = Math.min(segmentEnd, Math.min(toIndex, lastIndex));

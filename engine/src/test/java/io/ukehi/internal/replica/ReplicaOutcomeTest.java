@@ -10,7 +10,7 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.InMemoryLog;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.statemachine.StateMachineException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -92,7 +92,7 @@ class ReplicaOutcomeTest extends ReplicaHarness
         sender.clear();
         lead(3);
         assertEquals(4, replica.pendingCount());
-        assertEquals(RaftLog.BACK_PRESSURED, propose(9, "too early"));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(9, "too early"));
         acknowledge();
         acknowledge();
         assertEquals(2, replica.appliedIndex());

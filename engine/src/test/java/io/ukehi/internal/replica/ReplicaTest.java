@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.HardStateStore;
-import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ class ReplicaTest extends ReplicaHarness
         for (int i = 0; i < 3; i++)
         {
             assertTrue(replica.isRecovering());
-            assertEquals(Replica.RECOVERING, propose(99, "z"));
+            assertEquals(Refusal.RECOVERING.code, propose(99, "z"));
             assertEquals(List.of(), told.roles);
             assertTrue(cycle() > 0);
         }
@@ -78,7 +77,7 @@ class ReplicaTest extends ReplicaHarness
     {
         start(3, 0);
         cycle();
-        assertEquals(Raft.NOT_LEADER, propose(1, "a"));
+        assertEquals(Refusal.NOT_LEADER.code, propose(1, "a"));
         assertEquals(0, replica.pendingCount());
     }
 
@@ -90,7 +89,7 @@ class ReplicaTest extends ReplicaHarness
         lead(3);
         assertTrue(propose(1, "a") > 0);
         assertTrue(propose(2, "b") > 0);
-        assertEquals(RaftLog.BACK_PRESSURED, propose(3, "c"));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(3, "c"));
         acknowledge();
         assertEquals(List.of("1 a@2 mine", "2 b@3 mine"), told.ends);
         assertTrue(propose(3, "c") > 0);
@@ -104,7 +103,7 @@ class ReplicaTest extends ReplicaHarness
         lead(3);
         assertTrue(propose(1, "a") > 0);
         replica.raft().stepDown();
-        assertEquals(Raft.NOT_LEADER, propose(2, "b"));
+        assertEquals(Refusal.NOT_LEADER.code, propose(2, "b"));
     }
 
     @Test
@@ -113,10 +112,10 @@ class ReplicaTest extends ReplicaHarness
         start(1, 0);
         lead(1);
         log.full(true);
-        assertEquals(RaftLog.STORAGE_FULL, propose(1, "a"));
+        assertEquals(Refusal.STORAGE_FULL.code, propose(1, "a"));
         log.full(false);
         log.room(0);
-        assertEquals(RaftLog.BACK_PRESSURED, propose(2, "b"));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(2, "b"));
         assertEquals(0, replica.pendingCount());
         log.ampleRoom();
         propose(3, "c");

@@ -7,13 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
-import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
@@ -264,7 +263,7 @@ class SessionGateTest
     {
         final long session = open(ALICE);
         start(0);
-        assertEquals(Replica.RECOVERING < 0, propose(session, 1) < 0);
+        assertEquals(Refusal.RECOVERING.code < 0, propose(session, 1) < 0);
         nowNs += 10_000 * MS;
         replica.onCycle(nowNs, nowNs);
         while (Role.LEADER != replica.raft().role())
@@ -273,8 +272,8 @@ class SessionGateTest
             replica.onCycle(nowNs, nowNs);
             replica.raft().doTimers();
         }
-        assertEquals(RaftLog.BACK_PRESSURED, propose(session, 1), "the table is empty yet");
-        assertEquals(RaftLog.BACK_PRESSURED, replica.gate().open(BOB));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(session, 1), "the table is empty yet");
+        assertEquals(Refusal.BACK_PRESSURED.code, replica.gate().open(BOB));
         cycle();
         cycle();
         assertTrue(propose(session, 1) > 0);
@@ -284,10 +283,10 @@ class SessionGateTest
     void shouldRefuseACommandWhenOneBeforeItIsMissing()
     {
         final long session = open(ALICE);
-        assertEquals(SessionGate.OUT_OF_ORDER, propose(ALICE, session, 2, 1, 8));
+        assertEquals(Refusal.OUT_OF_ORDER.code, propose(ALICE, session, 2, 1, 8));
         assertTrue(propose(ALICE, session, 1, 1, 8) > 0);
         assertTrue(propose(ALICE, session, 2, 1, 8) > 0);
-        assertEquals(SessionGate.OUT_OF_ORDER, propose(ALICE, session, 4, 1, 8));
+        assertEquals(Refusal.OUT_OF_ORDER.code, propose(ALICE, session, 4, 1, 8));
     }
 
     @Test
@@ -295,12 +294,12 @@ class SessionGateTest
     {
         final long session = open(ALICE);
         final long last = log.lastIndex();
-        assertEquals(SessionGate.FORGED, propose(BOB, session, 1, 1, 8));
-        assertEquals(SessionGate.MALFORMED, propose(ALICE, -1, 1, 1, 8));
-        assertEquals(SessionGate.MALFORMED, propose(ALICE, session, 0, 0, 8));
-        assertEquals(SessionGate.MALFORMED, propose(ALICE, session, 1, 2, 8));
-        assertEquals(SessionGate.NO_SESSION, propose(ALICE, session - 1, 1, 1, 8));
-        assertEquals(Raft.NOT_LEADER, propose(ALICE, last + 1000, 1, 1, 8), "it may be a later leader's");
+        assertEquals(Refusal.FORGED.code, propose(BOB, session, 1, 1, 8));
+        assertEquals(Refusal.MALFORMED.code, propose(ALICE, -1, 1, 1, 8));
+        assertEquals(Refusal.MALFORMED.code, propose(ALICE, session, 0, 0, 8));
+        assertEquals(Refusal.MALFORMED.code, propose(ALICE, session, 1, 2, 8));
+        assertEquals(Refusal.NO_SESSION.code, propose(ALICE, session - 1, 1, 1, 8));
+        assertEquals(Refusal.NOT_LEADER.code, propose(ALICE, last + 1000, 1, 1, 8), "it may be a later leader's");
         assertEquals(last, log.lastIndex());
     }
 
@@ -309,14 +308,14 @@ class SessionGateTest
     {
         final long session = open(ALICE);
         assertTrue(propose(ALICE, session, 1, 1, 99) > 0);
-        assertEquals(SessionGate.SESSION_BUSY, propose(ALICE, session, 2, 1, 2), "more bytes than 100");
+        assertEquals(Refusal.SESSION_BUSY.code, propose(ALICE, session, 2, 1, 2), "more bytes than 100");
         cycle();
         for (int sequence = 2; sequence <= 4; sequence++)
         {
             assertTrue(propose(ALICE, session, sequence, 1, 2) > 0);
         }
         cycle();
-        assertEquals(SessionGate.SESSION_BUSY, propose(ALICE, session, 5, 1, 2), "more replies than 4");
+        assertEquals(Refusal.SESSION_BUSY.code, propose(ALICE, session, 5, 1, 2), "more replies than 4");
         assertTrue(propose(ALICE, session, 5, 2, 2) > 0);
         assertTrue(propose(BOB, open(BOB), 1, 1, 2) > 0, "another has its own room");
     }
@@ -336,7 +335,7 @@ class SessionGateTest
         assertTrue(propose(BOB, bob, 1, 1, 2) > 0);
         assertTrue(propose(BOB, bob, 2, 1, 2) > 0);
         assertTrue(propose(BOB, bob, 3, 1, 2) > 0, "an eighth for each of two, twice");
-        assertEquals(RaftLog.BACK_PRESSURED, propose(BOB, bob, 4, 1, 2), "more than his share of the second half");
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(BOB, bob, 4, 1, 2), "more than his share of the second half");
         cycle();
         assertTrue(propose(BOB, bob, 4, 1, 2) > 0);
     }
@@ -351,9 +350,9 @@ class SessionGateTest
         final long bob = open(BOB);
         assertTrue(propose(ALICE, alice, 1, 1, 90) > 0);
         assertTrue(propose(BOB, bob, 1, 1, 40) > 0);
-        assertEquals(RaftLog.BACK_PRESSURED, propose(ALICE, alice, 2, 1, 2));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(ALICE, alice, 2, 1, 2));
         assertTrue(propose(BOB, bob, 2, 1, 40) > 0, "who has less than a quarter may have more");
-        assertEquals(RaftLog.BACK_PRESSURED, propose(BOB, bob, 3, 1, 2));
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(BOB, bob, 3, 1, 2));
         cycle();
         assertTrue(propose(ALICE, alice, 2, 1, 90) > 0);
     }
@@ -363,7 +362,7 @@ class SessionGateTest
     {
         open(ALICE);
         assertTrue(replica.gate().open(BOB) > 0);
-        assertEquals(SessionGate.SESSION_LIMIT, replica.gate().open(1003), "counting the one that is under way");
+        assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1003), "counting the one that is under way");
         cycle();
         replica.gate().close(BOB);
         cycle();
@@ -378,7 +377,7 @@ class SessionGateTest
         propose(session, 1);
         cycle();
         assertEquals(List.of("machine: closed", "closed 1001", "unknown session 1"), told);
-        assertEquals(SessionGate.NO_SESSION, propose(session, 1));
+        assertEquals(Refusal.NO_SESSION.code, propose(session, 1));
         assertEquals(SessionGate.DONE, replica.gate().close(ALICE));
         assertEquals(0, counter.count);
     }
@@ -418,10 +417,10 @@ class SessionGateTest
         final long[] sessions = openWithMemory(20, 1_000_000);
         for (int i = 0; i < sessions.length; i++)
         {
-            assertEquals(i >= 12, SessionGate.SESSION_BUSY == propose(ALICE + i, sessions[i], 1, 1, 8));
+            assertEquals(i >= 12, Refusal.SESSION_BUSY.code == propose(ALICE + i, sessions[i], 1, 1, 8));
             cycle();
         }
-        assertEquals(SessionGate.SESSION_LIMIT, replica.gate().open(1));
+        assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1));
 
         replyLength = Long.BYTES;
         assertTrue(propose(sessions[0], 2) > 0, "it confirms a long reply");
