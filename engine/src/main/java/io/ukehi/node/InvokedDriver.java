@@ -8,7 +8,7 @@ import org.agrona.concurrent.AgentInvoker;
  */
 public final class InvokedDriver
 {
-    private final io.ukehi.internal.aeron.InvokedDriver driver;
+    private final io.ukehi.internal.aeron.DriverSockets driver;
 
     /**
      * @param invoker of a driver launched with threading mode {@code INVOKER}.
@@ -16,7 +16,7 @@ public final class InvokedDriver
      */
     public InvokedDriver(final AgentInvoker invoker, final DriverSockets sockets)
     {
-        driver = new io.ukehi.internal.aeron.InvokedDriver(invoker, sockets.sockets);
+        driver = sockets.sockets.invokedBy(invoker);
     }
 
     /** Receives, and sends until nothing is left. Returns the work done, 0 if there was none. */

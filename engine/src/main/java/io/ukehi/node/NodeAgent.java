@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
@@ -41,6 +42,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final long WAKE_SLACK_NS = 10_000_000L;
 
     private final String name;
+    private final NodeDriver driver;
     private final NodeAeron aeron;
     private final boolean isTakingTurns;
     private final NanoClock clock;
@@ -78,6 +80,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.name = name;
         this.isTakingTurns = isTakingTurns;
         this.events = events;
+        driver = parts.driver;
         aeron = parts.aeron;
         clock = parts.clock;
         counters = parts.counters;
@@ -160,7 +163,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
                 raft.listening().onSlept(nowNs);
             }
         }
-        int workCount = aeron.doWork(nowNs);
+        int workCount = driver.doWork(nowNs);
         if (gateway != aeron.gateway())
         {
             onLinksOpened();
@@ -174,7 +177,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         workCount += queries.poll(replica, COMMAND_LIMIT);
         setInterruptAside();
         workCount += requests.poll(admin) + admin.doWork(nowNs);
-        if (aeron.isOpen())
+        if (driver.isOpen())
         {
             workCount += replica.gate().doWork(nowNs, clientPresence);
         }
@@ -192,33 +195,23 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         }
         if (workCount > 0)
         {
-            aeron.onWork();
+            driver.onWork();
         }
         if (workCount > 0 && isTakingTurns)
         {
             // Messages are sent now, not when it is this node's turn again.
-            aeron.flush();
+            driver.flush();
         }
         return workCount;
     }
 
-    /** Time until the next deadline, in nanoseconds; {@link WaitForWork#LOOK} if it is unknown. */
+    /** Time until the next deadline, in nanoseconds. The duty cycle sleeps next. */
     long patienceNs(final long maxNs)
     {
         final long nowNs = clock.nanoTime();
-        if (aeron.isOpen() && aeron.hasToLook(nowNs))
-        {
-            aeron.onWork();
-            return WaitForWork.LOOK;
-        }
-        if (aeron.isOpen() && aeron.onSleep())
-        {
-            return WaitForWork.LOOK_ONCE_MORE;
-        }
         if (replica.isQuiet())
         {
             isResting = true;
-            aeron.onRest();
         }
         final long dueNs = clients.isStreaming() ? nowNs : replica.quietUntilNs();
         final long sleepNs = Math.max(MIN_SLEEP_NS, Math.min(maxNs, dueNs - nowNs));

@@ -12,6 +12,7 @@ import io.ukehi.internal.Sleeper;
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.aeron.OwnHost;
 import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
@@ -84,6 +85,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     final EmbeddedCommands commands;
     final EmbeddedQueries<QueryResult> queries;
     final EmbeddedAdmin<AdminResult> admin = new EmbeddedAdmin<>(AdminResult::new);
+    final NodeDriver driver;
     final NodeAeron aeron;
     final NodeStorage storage;
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
@@ -112,9 +114,10 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             context.errorHandler().onError(error);
         });
         this.storage = new NodeStorage(context, clock, errors);
-        this.aeron = new NodeAeron(
-            context.driverSettings().sharing(shared, context.groupId()), context.peersContext(),
-            context.gatewayConfig(), this::onConnected, errors, drops, clock, isWaiting(context) ? sleeper : null);
+        this.driver = new NodeDriver(
+            context.driverSettings(), context.peersContext().lengthPerPeer(), shared, context.groupId(),
+            isWaiting(context) ? sleeper : null, errors, clock);
+        this.aeron = new NodeAeron(context, driver, errors, drops, clock);
         this.commands = new EmbeddedCommands(
             // Negative, because ids of clients' sessions are positive.
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
@@ -127,8 +130,9 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     /** The media driver may have got another directory than that in the settings. */
     private void onConnected(final Aeron client)
     {
-        context.takenAeronDirectoryName(aeron.directoryName());
+        context.takenAeronDirectoryName(driver.directoryName());
         counters.publish(client, context.clusterId(), context.groupId(), context.memberId());
+        aeron.onConnected(client);
     }
 
     /**
@@ -180,11 +184,11 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             storage::open, runnable -> new NodeThread(runnable, context.threadName() + "-log").start());
         try
         {
-            aeron.open();
+            driver.open(this::onConnected, aeron::closeLinks);
             while (!opening.isDone())
             {
                 // A long log takes minutes, and the driver gives up a client that is silent for seconds.
-                aeron.doWork(clock.nanoTime());
+                driver.doWork(clock.nanoTime());
                 LockSupport.parkNanos(OPENING_POLL_NS);
             }
         }
@@ -317,7 +321,8 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     private IdleStrategy dutyCycleIdle()
     {
         final IdleStrategy named = context.idleStrategyName().newStrategy();
-        return isWaiting(context) ? new WaitForWork(sleeper, () -> agent.patienceNs(MAX_SLEEP_NS), named) : named;
+        return !isWaiting(context) ? named :
+            driver.newIdle(MAX_SLEEP_NS, () -> agent.patienceNs(MAX_SLEEP_NS), () -> aeron.gateway().isBusy(), named);
     }
 
     /** Wakes the duty cycle. Any thread, after it has handed over work. */
@@ -373,7 +378,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
         CloseHelper.closeAll(
             errors, () -> HelperIdle.end(snapshotRunner), () -> HelperIdle.end(flusherRunner),
-            () -> storage.close(null == agent || null == agent.failure()), aeron, http, sleeper);
+            () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper);
     }
 
     /** A leader that stops in order hands over leadership first. */
@@ -424,6 +429,6 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     @Override
     public void leave()
     {
-        aeron.deleteDirectory();
+        driver.deleteDirectory();
     }
 }

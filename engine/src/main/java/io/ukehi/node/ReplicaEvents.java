@@ -7,6 +7,7 @@ import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.EventHistory;
 import io.ukehi.internal.EventLine;
 import io.ukehi.internal.Stage;
+import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
@@ -25,6 +26,7 @@ import org.agrona.DirectBuffer;
 final class ReplicaEvents implements ReplicaListener
 {
     private final int memberId;
+    private final NodeDriver driver;
     private final NodeAeron aeron;
     private final NodeCounters counters;
     private final ErrorLog errors;
@@ -44,6 +46,7 @@ final class ReplicaEvents implements ReplicaListener
     ReplicaEvents(final NodeParts parts, final int memberId)
     {
         this.memberId = memberId;
+        driver = parts.driver;
         aeron = parts.aeron;
         counters = parts.counters;
         errors = parts.errors;
@@ -103,7 +106,7 @@ final class ReplicaEvents implements ReplicaListener
     public void onCommitTold()
     {
         // A driver on this thread sends nothing while the state machine is busy.
-        aeron.flush();
+        driver.flush();
     }
 
     @Override

@@ -1,22 +1,15 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.status.HeartbeatTimestamp;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.HelperIdle;
-import io.ukehi.internal.aeron.DriverGuests;
 import io.ukehi.kv.KvClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.status.CountersManager;
-import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,9 +21,6 @@ class WaitingNodeTest
     private static final int WINDOW_MS = 300;
     /** In each window. A node that looks around every 0.1 ms needs ten times as many. */
     static final int MAX_CYCLES = 200;
-    private static final int COUNTERS_LENGTH = 64 * 1024;
-    private static final long SECOND_NS = 1_000_000_000L;
-    private static final long OWN_ID = 5;
 
     @TempDir
     private Path directory;
@@ -90,41 +80,6 @@ class WaitingNodeTest
             }
             assertEquals(List.of(), cluster.errors());
         }
-    }
-
-    /** Of older clients, and of plain Aeron clients, a node hears nothing. */
-    @Test
-    void shouldKnowWhetherClientsUseItsMediaDriverThatDoNotRing()
-    {
-        final CountersManager counters = new CountersManager(
-            new UnsafeBuffer(new byte[COUNTERS_LENGTH * 4]), new UnsafeBuffer(new byte[COUNTERS_LENGTH]));
-        counters.allocate("something else", 1);
-        addClient(counters, OWN_ID);
-        final DriverGuests guests = new DriverGuests((CountersReader)counters, OWN_ID, 0);
-        assertFalse(guests.areSilent(0));
-        // A command to the driver may come from a client that is not in the list yet.
-        guests.onCommand(1);
-        assertTrue(guests.areSilent(2));
-        assertFalse(guests.areSilent(SECOND_NS + 1));
-        final int id = addClient(counters, 7);
-        assertTrue(guests.areSilent(2 * SECOND_NS + 1));
-        assertFalse(guests.areRinging());
-        guests.onRing(7);
-        assertTrue(guests.areRinging());
-        assertTrue(guests.areSilent(2 * SECOND_NS + 2));
-        assertFalse(guests.areSilent(3 * SECOND_NS + 1));
-        assertTrue(guests.areRinging());
-        addClient(counters, 8);
-        assertTrue(guests.areSilent(4 * SECOND_NS + 1));
-        counters.free(id);
-        assertTrue(guests.areSilent(5 * SECOND_NS + 1));
-        assertFalse(guests.areRinging());
-    }
-
-    private static int addClient(final CountersManager counters, final long clientId)
-    {
-        return HeartbeatTimestamp.allocateCounterId(
-            new ExpandableArrayBuffer(), "client", HeartbeatTimestamp.HEARTBEAT_TYPE_ID, counters, clientId);
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.internal.aeron.DriverSockets;
-import io.ukehi.internal.aeron.InvokedDriver;
+import io.ukehi.node.DriverSockets;
+import io.ukehi.node.InvokedDriver;
 import org.agrona.CloseHelper;
 
 /**

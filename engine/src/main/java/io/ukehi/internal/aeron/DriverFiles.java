@@ -1,54 +1,143 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.CncFileDescriptor;
+import io.aeron.CommonContext;
 import java.io.File;
+import java.nio.MappedByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.agrona.BufferUtil;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.status.CountersReader;
 
-/**
- * Notices that somebody has removed the files of a media driver while it runs. Its links stay, but it cannot open
- * others, so new clients would not reach the node. systemd does this: it removes a user's shared memory when the last
- * session of that user ends ({@code RemoveIPC} in logind.conf), while the processes go on.
- */
-public final class DriverFiles
+/** Reads the files of a media driver. The mapping is this object's own, so it outlasts driver and Aeron client. */
+public final class DriverFiles implements AutoCloseable
 {
+    /** Result of {@link #read} without a driver. */
+    static final long NONE = 0;
+
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final String directoryName;
-    private final File[] files;
-    private long lookNs;
+    private final MappedByteBuffer file;
+    private final UnsafeBuffer metaData;
+    private final ManyToOneRingBuffer commands;
+    private final UnsafeBuffer news;
+    private final File[] needed;
+    private long lookedNs;
 
-    /** @param directoryName of a driver that runs. */
-    public DriverFiles(final String directoryName, final long nowNs)
+    private DriverFiles(final String directoryName, final MappedByteBuffer file)
     {
         this.directoryName = directoryName;
-        files = Stream.of(CncFileDescriptor.CNC_FILE, "publications", "images")
+        this.file = file;
+        metaData = CncFileDescriptor.createMetaDataBuffer(file);
+        commands = new ManyToOneRingBuffer(CncFileDescriptor.createToDriverBuffer(file, metaData));
+        news = CncFileDescriptor.createToClientsBuffer(file, metaData);
+        needed = Stream.of(CncFileDescriptor.CNC_FILE, "publications", "images")
             .map(name -> new File(directoryName, name)).filter(File::exists).toArray(File[]::new);
-        lookNs = nowNs + INTERVAL_NS;
     }
 
-    /** Whether a file is missing. Looks once a second. */
-    public boolean areGone(final long nowNs)
+    /** Returns null if no driver has started in the directory. */
+    public static DriverFiles map(final String directoryName)
     {
-        if (nowNs - lookNs < 0)
+        final File path = CommonContext.newCncFile(directoryName);
+        if (path.length() <= CncFileDescriptor.META_DATA_LENGTH)
         {
-            return false;
+            return null;
         }
-        lookNs = nowNs + INTERVAL_NS;
-        for (final File file : files)
+        final MappedByteBuffer file = IoUtil.mapExistingFile(path, CncFileDescriptor.CNC_FILE);
+        if (0 == CncFileDescriptor.createMetaDataBuffer(file).getIntVolatile(CncFileDescriptor.cncVersionOffset(0)))
         {
-            if (!file.exists())
+            BufferUtil.free(file);
+            return null;
+        }
+        return new DriverFiles(directoryName, file);
+    }
+
+    /** Reads one value of the driver that is in a directory now; 0 if there is none. */
+    public static long read(final String directoryName, final ToLongFunction<DriverFiles> value)
+    {
+        try (DriverFiles files = map(directoryName))
+        {
+            return null == files ? NONE : value.applyAsLong(files);
+        }
+        catch (final Exception ignore)
+        {
+            // The file was removed at this moment.
+            return NONE;
+        }
+    }
+
+    /** In milliseconds since the epoch. */
+    public long startMs()
+    {
+        return CncFileDescriptor.startTimestampMs(metaData);
+    }
+
+    /** Changes once a second while the driver runs, and is negative after its orderly end. */
+    long heartbeatMs()
+    {
+        return commands.consumerHeartbeatTime();
+    }
+
+    long pid()
+    {
+        return CncFileDescriptor.pid(metaData);
+    }
+
+    /** Up to where the driver has read its clients' commands. */
+    long commandPosition()
+    {
+        return commands.consumerPosition();
+    }
+
+    /** Up to where the driver has told its clients of new publications and images. */
+    long newsPosition()
+    {
+        return news.getLongVolatile(
+            news.capacity() - BroadcastBufferDescriptor.TRAILER_LENGTH + BroadcastBufferDescriptor.TAIL_COUNTER_OFFSET);
+    }
+
+    /** Valid until this object is closed. */
+    public CountersReader counters()
+    {
+        return new CountersReader(
+            CncFileDescriptor.createCountersMetaDataBuffer(file, metaData),
+            CncFileDescriptor.createCountersValuesBuffer(file, metaData));
+    }
+
+    /**
+     * Looks once a second whether somebody has removed a file. The driver's links stay, but it cannot open others, so
+     * new clients would not reach the node. systemd removes a user's shared memory when the last session of that user
+     * ends, while the processes go on.
+     *
+     * @return why the driver must be launched again; null if it need not.
+     */
+    Exception loss(final long nowNs)
+    {
+        if (Math.abs(nowNs - lookedNs) < INTERVAL_NS)
+        {
+            return null;
+        }
+        lookedNs = nowNs;
+        for (final File each : needed)
+        {
+            if (!each.exists())
             {
-                return true;
+                return new IllegalStateException("somebody has removed its files in " + directoryName +
+                    ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
             }
         }
-        return false;
+        return null;
     }
 
-    /** Why the driver must be launched again. */
-    public Exception loss()
+    @Override
+    public void close()
     {
-        return new IllegalStateException("somebody has removed its files in " + directoryName +
-            ". If a session of this user has just ended, set RemoveIPC=no in /etc/systemd/logind.conf");
+        BufferUtil.free(file);
     }
 }

@@ -2,6 +2,8 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.status.HeartbeatTimestamp;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -10,49 +12,55 @@ import org.agrona.concurrent.status.CountersReader;
  * Some wake the node when it sleeps ({@link io.ukehi.internal.Doorbell}). For the others, a duty cycle that runs the
  * driver has to keep looking. Owned by that thread; times in nanoseconds.
  */
-public final class DriverGuests
+final class DriverGuests
 {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final CountersReader counters;
-    private final long ownClientId;
+    private final LongSupplier commandPosition;
+    private final LongPredicate isOwn;
     /** Ids of clients that have rung. */
     private LongHashSet ringing = new LongHashSet();
     private LongHashSet before = new LongHashSet();
     private boolean areSilent;
+    private long seenPosition = -1;
     private long nextCountNs;
 
-    /** @param ownClientId id of the node's Aeron client. */
-    public DriverGuests(final CountersReader counters, final long ownClientId, final long nowNs)
+    /**
+     * @param commandPosition up to where the driver has read its clients' commands.
+     * @param isOwn           whether the id of an Aeron client is that of a node.
+     */
+    DriverGuests(final CountersReader counters, final LongSupplier commandPosition, final LongPredicate isOwn)
     {
         this.counters = counters;
-        this.ownClientId = ownClientId;
-        nextCountNs = nowNs;
-    }
-
-    /** The driver has got a command, perhaps from a new client. */
-    public void onCommand(final long nowNs)
-    {
-        areSilent = true;
-        nextCountNs = nowNs + INTERVAL_NS;
+        this.commandPosition = commandPosition;
+        this.isOwn = isOwn;
     }
 
     /** A client has rung. */
-    public void onRing(final long clientId)
+    void onRing(final long clientId)
     {
         ringing.add(clientId);
     }
 
     /** Whether there are clients that ring. */
-    public boolean areRinging()
+    boolean areRinging()
     {
         return !ringing.isEmpty();
     }
 
     /** Whether there are clients that do not ring, or may be. */
-    public boolean areSilent(final long nowNs)
+    boolean areSilent(final long nowNs)
     {
-        if (nowNs - nextCountNs >= 0)
+        final long position = commandPosition.getAsLong();
+        if (position != seenPosition)
+        {
+            // The command may be that of a new client.
+            seenPosition = position;
+            areSilent = true;
+            nextCountNs = nowNs + INTERVAL_NS;
+        }
+        else if (nowNs - nextCountNs >= 0)
         {
             nextCountNs = nowNs + INTERVAL_NS;
             count();
@@ -84,7 +92,7 @@ public final class DriverGuests
                 {
                     ringing.add(clientId);
                 }
-                else if (clientId != ownClientId)
+                else if (!isOwn.test(clientId))
                 {
                     areSilent = true;
                 }

@@ -7,12 +7,24 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.function.IntConsumer;
 import org.agrona.collections.ArrayListUtil;
+import org.agrona.concurrent.AgentInvoker;
 
-/** Makes a media driver read silent sockets less often. One instance for each driver. */
+/**
+ * Makes a media driver read silent sockets less often, and runs one that has no thread. One instance for each driver.
+ * <p>
+ * A driver sends one datagram from each publication in each of its own cycles. A duty cycle under load takes many times
+ * as long, so a driver that runs once in it would be the bottleneck of the node. So this class invokes it until
+ * everything is sent. Only the first of these cycles reads the sockets, and {@link ReceiveEndpoint empties} them.
+ */
 public final class DriverSockets
 {
+    private static final int MAX_CYCLES = 16;
+
+    /** In bytes. If a publication has sent this much at once, it may still have the rest of a long message. */
+    private static final int LONG_DATAGRAM = 1024;
+
     /** Only the thread of an invoked driver changes this. For a driver with its own threads it stays true. */
-    private boolean isReading = true;
+    boolean isReading = true;
     private final Sleeper sleeper;
     private final Repetitions heartbeats = new Repetitions();
     private final Repetitions statusMessages = new Repetitions();
@@ -20,7 +32,9 @@ public final class DriverSockets
     private final boolean isOffloading;
     /** Null if the driver's thread does not sleep. */
     private LossTimer lossTimer;
-    private boolean isInvoked;
+    /** Null if the driver has its own threads. */
+    private AgentInvoker invoker;
+    /** What the driver has counted as work in this cycle, though nothing can follow from it. */
     private int idleWork;
     private IntConsumer onStream = streamId -> {};
 
@@ -30,7 +44,7 @@ public final class DriverSockets
     }
 
     /** @param sleeper of the thread that runs the driver; null if it does not sleep. */
-    public DriverSockets(final Sleeper sleeper)
+    DriverSockets(final Sleeper sleeper)
     {
         this(sleeper, UdpOffload.isAvailable());
     }
@@ -66,21 +80,65 @@ public final class DriverSockets
         return context;
     }
 
+    /** Takes the invoker of the driver, which was launched with threading mode {@code INVOKER}. Returns this. */
+    public DriverSockets invokedBy(final AgentInvoker driverInvoker)
+    {
+        invoker = driverInvoker;
+        return this;
+    }
+
+    /** Receives and sends. Returns the work done, 0 if there was none from which more can follow. */
+    public int invoke()
+    {
+        if (null != sleeper)
+        {
+            sleeper.look();
+        }
+        idleWork = 0;
+        final int work = invoker.invoke();
+        if (work >= LONG_DATAGRAM)
+        {
+            return work + flush();
+        }
+        // The driver does not count what it sends again after a loss.
+        sendWaiting();
+        return work - idleWork;
+    }
+
+    /**
+     * Sends without receiving, at the end of a duty cycle after which other nodes use the thread. So messages need not
+     * wait for this node's next turn, and a command takes 85 us instead of 115. Returns the work done, 0 if there was
+     * none.
+     */
+    public int flush()
+    {
+        int workCount = 0;
+        int work;
+        int count = 0;
+        isReading = false;
+        try
+        {
+            do
+            {
+                work = invoker.invoke();
+                workCount += work;
+            }
+            while (work >= LONG_DATAGRAM && ++count < MAX_CYCLES);
+        }
+        finally
+        {
+            isReading = true;
+            sendWaiting();
+        }
+        return workCount;
+    }
+
     void onOpen(final DatagramChannel channel, final ReadPace pace)
     {
         if (null != sleeper)
         {
             pace.watch();
             sleeper.watch(channel, pace::expect);
-        }
-    }
-
-    /** Called before the driver reads. If a sleeper watches the sockets, finds those with datagrams. */
-    void look()
-    {
-        if (null != sleeper)
-        {
-            sleeper.look();
         }
     }
 
@@ -92,22 +150,25 @@ public final class DriverSockets
         }
     }
 
-    /** From now on an {@link InvokedDriver} calls {@link #flush()}. */
-    void onInvoked()
-    {
-        isInvoked = true;
-    }
-
     /** Whether datagrams may wait to be sent together. */
     boolean isInvoked()
     {
-        return isInvoked;
+        return null != invoker;
     }
 
     /** Whether sockets get the options of {@link UdpOffload}. */
     boolean isOffloading()
     {
         return isOffloading;
+    }
+
+    /** Any thread: there is work for the driver. */
+    void wake()
+    {
+        if (null != sleeper)
+        {
+            sleeper.wake();
+        }
     }
 
     /** The driver will have work of which no datagram tells. */
@@ -130,7 +191,7 @@ public final class DriverSockets
     }
 
     /** After the driver's cycles: sends the datagrams that wait, and limits the sleep if work is left. */
-    void flush()
+    private void sendWaiting()
     {
         for (int i = waiting.size() - 1; i >= 0; i--)
         {
@@ -196,7 +257,7 @@ public final class DriverSockets
      * Before the driver is launched: called by its thread with the stream of each datagram from which something follows
      * for a client, as data for a subscription, or room for a publication.
      */
-    public DriverSockets onStream(final IntConsumer listener)
+    DriverSockets onStream(final IntConsumer listener)
     {
         onStream = listener;
         return this;
@@ -207,33 +268,9 @@ public final class DriverSockets
         onStream.accept(streamId);
     }
 
-    /** The driver will count as work what nothing can follow from. */
+    /** The driver will count as work what nothing can follow from. Negative for work that it will not count. */
     void onIdleWork(final int work)
     {
         idleWork += work;
-    }
-
-    /** Something follows from what the driver will not count. */
-    void onUncountedWork()
-    {
-        idleWork--;
-    }
-
-    /** What the driver has counted as work since the last call, though nothing can follow from it. */
-    int takeIdleWork()
-    {
-        final int work = idleWork;
-        idleWork = 0;
-        return work;
-    }
-
-    boolean isReading()
-    {
-        return isReading;
-    }
-
-    void isReading(final boolean newValue)
-    {
-        isReading = newValue;
     }
 }

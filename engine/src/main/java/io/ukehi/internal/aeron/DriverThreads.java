@@ -2,40 +2,45 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
+import io.ukehi.internal.Sleeper;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Makes the threads of a media driver, and notices their end. An {@link Error} ends such a thread, as when it writes to
  * full shared memory. An Aeron client in the same process has no timeout, so it would wait for ever. Any thread.
  */
-public final class DriverThreads implements ThreadFactory
+final class DriverThreads
 {
+    /** How long a thread sleeps between two looks for the driver's answer. */
+    private static final long ANSWER_POLL_NS = TimeUnit.MICROSECONDS.toNanos(50);
+
     private final ThreadFactory factory;
-    private final ThreadFactory executorFactory;
     /** Sends and receives for the latest driver; null if it has no thread. */
     private volatile Thread thread;
     private volatile Throwable failure;
+    /** Null unless {@link #start} has made the thread. */
+    private volatile Sleeper sleeper;
+    private volatile boolean isStopping;
 
-    /**
-     * @param factory         of the thread that sends and receives.
-     * @param executorFactory of the thread that resolves names and opens channels.
-     */
-    public DriverThreads(final ThreadFactory factory, final ThreadFactory executorFactory)
+    /** @param factory of the thread that sends and receives. */
+    DriverThreads(final ThreadFactory factory)
     {
-        this.executorFactory = executorFactory;
         this.factory = factory;
     }
 
     /** Before the driver is launched. Returns the same context. */
-    public MediaDriver.Context applyTo(final MediaDriver.Context context)
+    MediaDriver.Context applyTo(final MediaDriver.Context context)
     {
-        return context.sharedThreadFactory(this)
-            .asyncExecutorThreadFactory(task -> executorFactory.newThread(() -> run(task)));
+        return context.sharedThreadFactory(this::newThread)
+            .asyncExecutorThreadFactory(task -> new Thread(() -> run(task)));
     }
 
-    @Override
-    public Thread newThread(final Runnable task)
+    private Thread newThread(final Runnable task)
     {
         thread = factory.newThread(() -> run(task));
         return thread;
@@ -53,20 +58,69 @@ public final class DriverThreads implements ThreadFactory
         }
     }
 
+    /** Gives an invoked driver a thread, which runs the cycle until {@link #stop()} or an interrupt. */
+    void start(
+        final String name,
+        final IntSupplier cycle,
+        final IdleStrategy idle,
+        final Sleeper threadSleeper,
+        final ErrorHandler errors)
+    {
+        sleeper = threadSleeper;
+        newThread(() ->
+        {
+            boolean isLast = false;
+            while (!isLast)
+            {
+                // The last cycle sends what the driver's clients have said last.
+                isLast = isStopping || Thread.currentThread().isInterrupted();
+                try
+                {
+                    final int workCount = cycle.getAsInt();
+                    idle.idle(isLast ? 1 : workCount);
+                }
+                catch (final Exception ex)
+                {
+                    errors.onError(ex);
+                }
+            }
+        }).setName(name);
+        thread.start();
+    }
+
+    /** Ends the thread of {@link #start}, if there is one, and waits for that. */
+    void stop()
+    {
+        isStopping = true;
+        while (null != sleeper && thread.isAlive())
+        {
+            nudge();
+        }
+    }
+
+    private void nudge()
+    {
+        if (null != sleeper)
+        {
+            sleeper.wake();
+        }
+        LockSupport.parkNanos(ANSWER_POLL_NS);
+    }
+
     /** Whether the driver no longer works, after a failure or an interrupt. */
-    public boolean hasEnded()
+    boolean hasEnded()
     {
         return null != failure || null != thread && Thread.State.TERMINATED == thread.getState();
     }
 
     /** What has ended a thread; null if none has failed. */
-    public Throwable failure()
+    Throwable failure()
     {
         return failure;
     }
 
     /** For an Aeron client that waits for the driver's answer: pauses, or throws if no answer can come. */
-    public IdleStrategy awaiting(final Runnable pause)
+    IdleStrategy awaiting()
     {
         return new IdleStrategy()
         {
@@ -83,7 +137,7 @@ public final class DriverThreads implements ThreadFactory
                 {
                     throw new AeronException("the media driver's thread has ended", failure);
                 }
-                pause.run();
+                nudge();
             }
 
             @Override

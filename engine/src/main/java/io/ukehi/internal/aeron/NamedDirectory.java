@@ -3,14 +3,9 @@ package io.ukehi.internal.aeron;
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import java.io.File;
-import java.nio.MappedByteBuffer;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /** A directory that the user has named for a media driver. A driver deletes all that is in it when it starts. */
 public final class NamedDirectory
@@ -31,9 +26,9 @@ public final class NamedDirectory
      *
      * @param pause lets the thread sleep for so many nanoseconds.
      */
-    public static String obstacle(final String name, final LongConsumer pause)
+    static String obstacle(final String name, final LongConsumer pause)
     {
-        if (CommonContext.newCncFile(name).length() > CncFileDescriptor.META_DATA_LENGTH && isRunning(name, pause))
+        if (isRunning(name, pause))
         {
             return "a media driver runs in " + name + " already";
         }
@@ -62,32 +57,23 @@ public final class NamedDirectory
      */
     private static boolean isRunning(final String name, final LongConsumer pause)
     {
-        final MappedByteBuffer file =
-            IoUtil.mapExistingFile(CommonContext.newCncFile(name), CncFileDescriptor.CNC_FILE);
-        try
+        try (DriverFiles files = DriverFiles.map(name))
         {
-            final UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(file);
-            if (0 == metaData.getIntVolatile(CncFileDescriptor.cncVersionOffset(0)))
+            if (null == files)
             {
                 return false;
             }
-            final RingBuffer commands = new ManyToOneRingBuffer(CncFileDescriptor.createToDriverBuffer(file, metaData));
-            final long heartbeatMs = commands.consumerHeartbeatTime();
-            if (heartbeatMs > 0 && ProcessHandle.of(CncFileDescriptor.pid(metaData))
-                .flatMap(process -> process.info().startInstant())
-                .filter(start -> start.toEpochMilli() <= CncFileDescriptor.startTimestampMs(metaData)).isPresent())
+            final long heartbeatMs = files.heartbeatMs();
+            if (heartbeatMs > 0 && ProcessHandle.of(files.pid()).flatMap(process -> process.info().startInstant())
+                .filter(start -> start.toEpochMilli() <= files.startMs()).isPresent())
             {
                 return true;
             }
-            for (int i = 0; i < PAUSES && heartbeatMs == commands.consumerHeartbeatTime() && isActive(name); i++)
+            for (int i = 0; i < PAUSES && heartbeatMs == files.heartbeatMs() && isActive(name); i++)
             {
                 pause.accept(PAUSE_NS);
             }
-            return commands.consumerHeartbeatTime() > heartbeatMs;
-        }
-        finally
-        {
-            IoUtil.unmap(file);
+            return files.heartbeatMs() > heartbeatMs;
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /** A node's side of the {@link Doorbell}. Owned by the duty cycle. */
-public final class NodeBell implements AutoCloseable
+final class NodeBell implements AutoCloseable
 {
     private final Sleeper sleeper;
     private final LongConsumer onRing;
@@ -29,7 +29,7 @@ public final class NodeBell implements AutoCloseable
      * @param counter of type {@link Doorbell#TYPE_ID}; closed by its owner.
      * @throws UncheckedIOException if this machine has no port for it.
      */
-    public NodeBell(final Sleeper sleeper, final LongConsumer onRing, final AtomicCounter counter)
+    NodeBell(final Sleeper sleeper, final LongConsumer onRing, final AtomicCounter counter)
     {
         this.counter = counter;
         this.sleeper = sleeper;
@@ -53,7 +53,7 @@ public final class NodeBell implements AutoCloseable
      *
      * @return whether clients have only now been told: the node has to look for work once more.
      */
-    public boolean onSleep()
+    boolean onSleep()
     {
         if (isTold)
         {
@@ -75,7 +75,7 @@ public final class NodeBell implements AutoCloseable
     }
 
     /** The node has work, and will look for more without being woken. */
-    public void onWork()
+    void onWork()
     {
         if (isTold)
         {

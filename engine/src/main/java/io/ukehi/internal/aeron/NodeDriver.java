@@ -1,124 +1,165 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.Aeron;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
-import io.ukehi.internal.InProcessClock;
+import io.aeron.exceptions.ClientTimeoutException;
+import io.aeron.exceptions.ConductorServiceTimeoutException;
+import io.aeron.exceptions.DriverTimeoutException;
+import io.ukehi.internal.Doorbell;
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.LinkErrors;
 import io.ukehi.internal.NodeThread;
+import io.ukehi.internal.Sleeper;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.agrona.CloseHelper;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.NoOpLock;
 
-/** The media driver of a node: its own, or the one in its settings. */
-public final class NodeDriver
+/**
+ * A node's Aeron client and its media driver, which is the node's own, that of several groups, or an external one.
+ * <p>
+ * If the driver has stopped or has given up this node, this class closes both and opens them again. This happens when
+ * an external driver restarts, or when the process was paused for longer than Aeron's timeouts, as on a suspended
+ * machine.
+ * <p>
+ * Opened by the thread that launches the node, and owned by the duty cycle from then on.
+ */
+public final class NodeDriver implements AutoCloseable
 {
-    private static final long ANSWER_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Time between two attempts to open a driver again, in nanoseconds. */
+    static final long ATTEMPT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A number of attempts instead of a time, because a paused process makes none. They take at least a minute. */
+    static final int MAX_ATTEMPTS = 120;
+
+    /** Aeron would wait for ten seconds; a driver that was started together with the node needs less. */
     private static final long EXTERNAL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final long EXTERNAL_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long EXTERNAL_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** For the errors of driver and links alike, so that each is reported once. */
+    public final LinkErrors linkErrors;
+    private final DriverSettings settings;
+    private final long lengthPerPeer;
+    private final SharedDriver shared;
+    private final int groupId;
+    private final Sleeper sleeper;
+    private final ErrorLog errors;
+    private final NanoClock clock;
+    private final DriverThreads threads;
+    private Consumer<Aeron> onConnected;
+    private AutoCloseable links;
+    private String directoryName;
+    /** Null unless the driver is the node's own. */
+    private EmbeddedDriver own;
+    /** Null for the driver of several groups, which looks for itself. */
+    private DriverFiles files;
+    private Aeron aeron;
+    private AgentInvoker conductor;
+    /** Null unless the node sleeps and runs its own driver. */
+    private DriverGuests guests;
+    private NodeBell bell;
+    private boolean isOpen;
+    /** Why the Aeron client has closed itself; null while it works. */
+    private Throwable fatal;
+    private int sharedLosses;
+    private long heartbeatMs;
+    private int attempts;
+    private long nextAttemptNs;
 
     /**
-     * Timeout between driver and node in one process. When a machine is suspended, both stop, and neither must assume
-     * afterwards that the other has failed.
+     * @param lengthPerPeer greatest length of the streams to and from a peer.
+     * @param shared        driver of all groups in this process; null if the node is its only one.
+     * @param sleeper       on which the duty cycle sleeps; null if it does not.
      */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(5);
-
-    private NodeDriver()
+    public NodeDriver(
+        final DriverSettings settings,
+        final long lengthPerPeer,
+        final SharedDriver shared,
+        final int groupId,
+        final Sleeper sleeper,
+        final ErrorLog errors,
+        final NanoClock clock)
     {
+        this.settings = settings;
+        this.lengthPerPeer = lengthPerPeer;
+        this.shared = shared;
+        this.groupId = groupId;
+        this.sleeper = sleeper;
+        this.errors = errors;
+        this.clock = clock;
+        linkErrors = new LinkErrors(errors, clock);
+        threads = null == shared ? new DriverThreads(task -> new NodeThread(task, "")) : shared.threads;
+        directoryName = settings.directoryName();
     }
 
     /**
-     * Launches the node's own driver, or finds the external one.
+     * Launches or finds the driver, and connects to it.
      *
-     * @param executorIdle of the thread on which an invoked driver resolves names and opens channels.
-     * @return the node's own driver, to be closed; null for an external one.
+     * @param listener  gets each new Aeron client.
+     * @param nodeLinks are closed each time an Aeron client is lost, before its memory is unmapped.
      * @throws NetworkException if the external driver is missing, or another driver already uses the directory.
      */
-    public static MediaDriver open(
-        final DriverSettings settings,
-        final String directoryName,
-        final MediaDriver.Context driverContext,
-        final FileDescriptors descriptors,
-        final IdleStrategy executorIdle,
-        final ErrorHandler errors,
-        final NanoClock clock)
+    public void open(final Consumer<Aeron> listener, final AutoCloseable nodeLinks)
     {
-        if (settings.isExternal())
-        {
-            awaitExternal(directoryName, clock);
-            return null;
-        }
-        final String obstacle = settings.isDirectoryOwn() ?
-            null : NamedDirectory.obstacle(directoryName, LockSupport::parkNanos);
-        if (null != obstacle)
-        {
-            throw new NetworkException(
-                obstacle + ": another directory, or ukehi.driver.mode = EXTERNAL, is needed", null);
-        }
+        onConnected = listener;
+        links = nodeLinks;
+        connect();
+    }
+
+    private void connect()
+    {
+        fatal = null;
+        final Aeron.Context context = findDriver();
         try
         {
-            return launch(
-                settings, directoryName, descriptors.limitStreams(driverContext, settings), executorIdle, errors);
+            aeron = Aeron.connect(context
+                .useConductorAgentInvoker(true)
+                .clientLock(NoOpLock.INSTANCE)
+                .errorHandler(this::onClientError)
+                // An exception of the consensus rules must stop the agent. Aeron would only log it.
+                .subscriberErrorHandler(LangUtil::rethrowUnchecked));
+            files = null == shared ? DriverFiles.map(directoryName) : null;
         }
         catch (final Exception ex)
         {
-            throw new NetworkException(
-                "cannot launch a media driver in " + directoryName + ": " + ex.getMessage(), ex);
+            throw new NetworkException("cannot use the media driver in " + directoryName + ": " + ex.getMessage(), ex);
         }
+        conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
+        onConnected.accept(aeron);
+        if (null != shared)
+        {
+            shared.join(aeron.clientId(), groupId, sleeper);
+        }
+        else if (null != sleeper)
+        {
+            openBell();
+        }
+        isOpen = true;
     }
 
-    /** Settings of an Aeron client for this driver. */
-    public static Aeron.Context clientContext(
-        final DriverSettings settings, final String directoryName, final DriverThreads threads)
+    private Aeron.Context findDriver()
     {
-        final Aeron.Context client = new Aeron.Context().aeronDirectoryName(directoryName);
-        client.awaitingIdleStrategy(null == settings.shared() ?
-            threads.awaiting(() -> LockSupport.parkNanos(ANSWER_POLL_NS)) : settings.shared().awaiting());
-        return settings.isExternal() ? client :
-            client.epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
-                .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);
-    }
-
-    private static MediaDriver launch(
-        final DriverSettings settings,
-        final String directoryName,
-        final MediaDriver.Context driverContext,
-        final IdleStrategy executorIdle,
-        final ErrorHandler errors)
-    {
-        final long livenessTimeoutNs = Math.max(PATIENCE_NS, driverContext.clientLivenessTimeoutNs());
-        return MediaDriver.launch(SharedMemory.limit(driverContext, settings.sessionLimit())
-            .clientLivenessTimeoutNs(livenessTimeoutNs)
-            .publicationUnblockTimeoutNs(
-                Math.max(livenessTimeoutNs + SLACK_NS, driverContext.publicationUnblockTimeoutNs()))
-            .aeronDirectoryName(directoryName)
-            .threadingMode(settings.isInvoked() ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
-            .sharedIdleStrategy(settings.idleStrategy().get())
-            .asyncExecutorIdleStrategy(
-                settings.isInvoked() ? executorIdle : new BackoffIdleStrategy(1, 1, 1_000_000, 10_000_000))
-            .termBufferSparseFile(isSparse())
-            .spiesSimulateConnection(false)
-            .warnIfDirectoryExists(false)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true)
-            .errorHandler(errors));
-    }
-
-    /** Terms take no memory before they are used, unless Aeron's own property says otherwise. */
-    private static boolean isSparse()
-    {
-        return null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
-            Configuration.termBufferSparseFile();
-    }
-
-    /** Aeron would wait for ten seconds; a driver that was started together with the node needs less. */
-    private static void awaitExternal(final String directoryName, final NanoClock clock)
-    {
+        if (null != shared)
+        {
+            sharedLosses = shared.lossCount();
+            directoryName = shared.directoryName();
+            return EmbeddedDriver.clientContext(directoryName, threads);
+        }
+        if (!settings.isExternal())
+        {
+            own = EmbeddedDriver.ofNode(
+                settings, directoryName, lengthPerPeer, new DriverSockets(sleeper), threads, linkErrors, clock);
+            directoryName = own.directoryName();
+            return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
+        }
         final long deadlineNs = clock.nanoTime() + EXTERNAL_TIMEOUT_NS;
         while (!NamedDirectory.isActive(directoryName))
         {
@@ -126,13 +167,213 @@ public final class NodeDriver
             {
                 throw new NetworkException("no media driver runs in " + directoryName, null);
             }
-            LockSupport.parkNanos(EXTERNAL_POLL_INTERVAL_NS);
+            LockSupport.parkNanos(EXTERNAL_POLL_NS);
+        }
+        return new Aeron.Context().aeronDirectoryName(directoryName).awaitingIdleStrategy(threads.awaiting());
+    }
+
+    /** If the node gets no port for its bell, it keeps looking for the work of other clients. */
+    private void openBell()
+    {
+        guests = new DriverGuests(files.counters(), files::commandPosition, id -> id == aeron.clientId());
+        try
+        {
+            bell = new NodeBell(sleeper, guests::onRing, aeron.addCounter(
+                Doorbell.TYPE_ID, "ukehi bell - port, below 0 while asleep - member " + settings.memberId()));
+        }
+        catch (final UncheckedIOException ex)
+        {
+            errors.onError(ex);
         }
     }
 
-    /** For a node's own driver. */
-    public static DriverThreads newThreads()
+    /** After a timeout the Aeron client closes itself, and soon unmaps memory that the node writes to. */
+    private void onClientError(final Throwable thrown)
     {
-        return new DriverThreads(task -> new NodeThread(task, ""), Thread::new);
+        if (thrown instanceof DriverTimeoutException || thrown instanceof ConductorServiceTimeoutException ||
+            thrown instanceof ClientTimeoutException)
+        {
+            fatal = thrown;
+        }
+        else if (!(thrown instanceof AgentTerminationException))
+        {
+            linkErrors.onError(thrown);
+        }
+    }
+
+    /**
+     * Runs the Aeron client, and also the driver if that has no thread. If they are lost, opens them again.
+     *
+     * @param nowNs monotonic.
+     * @return work done, 0 if there was none.
+     * @throws NetworkException if there was no driver for a minute, or a thread of the driver has failed.
+     */
+    public int doWork(final long nowNs)
+    {
+        if (null != threads.failure() || null != shared && threads.hasEnded())
+        {
+            throw new NetworkException("the media driver has failed. Check that there is room in " + directoryName +
+                ", and start the member again: " + threads.failure(), threads.failure());
+        }
+        if (isOpen)
+        {
+            final int workCount = conductor.invoke() + (null == own ? 0 : own.invoke());
+            final Throwable loss = loss(nowNs);
+            if (null == loss && !aeron.isClosed())
+            {
+                return workCount;
+            }
+            errors.onError(new IllegalStateException("the media driver is gone, or has given member " +
+                settings.memberId() + " up, and opens all links again" +
+                (null == loss ? "" : ": " + loss.getMessage()), loss));
+            drop();
+            heartbeatMs = DriverFiles.NONE;
+            attempts = 0;
+            nextAttemptNs = nowNs;
+        }
+        return nowNs - nextAttemptNs < 0 ? 0 : reconnect(nowNs);
+    }
+
+    /** Why the driver cannot be used any more; null if it can. */
+    private Throwable loss(final long nowNs)
+    {
+        if (null != shared && sharedLosses != shared.lossCount())
+        {
+            return shared.loss();
+        }
+        if (null != fatal || null == files)
+        {
+            return fatal;
+        }
+        final Exception loss = files.loss(nowNs);
+        return null != loss && settings.isExternal() ?
+            new IllegalStateException(loss.getMessage() + ". Start the driver again") : loss;
+    }
+
+    private int reconnect(final long nowNs)
+    {
+        nextAttemptNs = nowNs + ATTEMPT_INTERVAL_NS;
+        NetworkException failure = null;
+        if (null == shared ? !settings.isExternal() || hasHeartbeatChanged() : shared.isLaunched())
+        {
+            try
+            {
+                connect();
+                return 1;
+            }
+            catch (final RuntimeException ex)
+            {
+                failure = ex instanceof final NetworkException known ? known : new NetworkException(
+                    "the media driver in " + directoryName + " does not answer: " + ex.getMessage(), ex);
+            }
+            drop();
+        }
+        if (++attempts >= MAX_ATTEMPTS)
+        {
+            throw null == failure ? new NetworkException("no media driver runs in " + directoryName, null) : failure;
+        }
+        return 0;
+    }
+
+    /** Only the change counts, not the value. So wall clocks do not matter, and a killed driver does not seem alive. */
+    private boolean hasHeartbeatChanged()
+    {
+        final long beforeMs = heartbeatMs;
+        heartbeatMs = DriverFiles.read(directoryName, DriverFiles::heartbeatMs);
+        return DriverFiles.NONE != beforeMs && heartbeatMs > DriverFiles.NONE && heartbeatMs != beforeMs;
+    }
+
+    /** The media driver's directory, which may be another one than that in the settings. */
+    public String directoryName()
+    {
+        return directoryName;
+    }
+
+    /** Whether there is a driver. Without one the node receives no messages. */
+    public boolean isOpen()
+    {
+        return isOpen;
+    }
+
+    /**
+     * For a duty cycle that sleeps.
+     *
+     * @param maxSleepNs        longest sleep.
+     * @param patienceNs        asked before each sleep: the time until the node's next deadline, greater than 0.
+     * @param areRepliesWaiting whether a client has no room for its replies. One that shares the driver makes room
+     *                          without waking the node.
+     * @param looking           waits between two polls while work may come that wakes no thread.
+     */
+    public IdleStrategy newIdle(
+        final long maxSleepNs,
+        final LongSupplier patienceNs,
+        final BooleanSupplier areRepliesWaiting,
+        final IdleStrategy looking)
+    {
+        return new WaitForWork(sleeper, maxSleepNs, () ->
+        {
+            if (isOpen && (null == shared ?
+                guests.areSilent(clock.nanoTime()) || guests.areRinging() && areRepliesWaiting.getAsBoolean() :
+                shared.hasToLook()))
+            {
+                onWork();
+                return WaitForWork.LOOK;
+            }
+            if (isOpen && null != shared)
+            {
+                shared.onSleep(aeron.context().toDriverBuffer().producerPosition());
+            }
+            return null != bell && guests.areRinging() && bell.onSleep() ?
+                WaitForWork.LOOK_ONCE_MORE : patienceNs.getAsLong();
+        }, looking);
+    }
+
+    /** The node has work, and looks for more without being woken. */
+    public void onWork()
+    {
+        if (null != shared)
+        {
+            shared.wake();
+        }
+        if (null != bell)
+        {
+            bell.onWork();
+        }
+    }
+
+    /** Sends waiting messages if the driver has no thread. Returns work done. */
+    public int flush()
+    {
+        return null == own ? 0 : own.flush();
+    }
+
+    private void drop()
+    {
+        isOpen = false;
+        CloseHelper.quietCloseAll(links, this);
+        bell = null;
+        files = null;
+        own = null;
+    }
+
+    /** Closes the Aeron client, and the driver if it belongs to the node. Links and counters must be closed before. */
+    @Override
+    public void close()
+    {
+        if (null != shared)
+        {
+            shared.leave(groupId);
+        }
+        CloseHelper.closeAll(isOpen ? errors : error -> {}, bell, aeron, files, own);
+    }
+
+    /** Removes the files of the node's own driver if the process ends without {@link #close()}. Any thread. */
+    public void deleteDirectory()
+    {
+        final EmbeddedDriver driver = own;
+        if (null != driver)
+        {
+            driver.deleteDirectory();
+        }
     }
 }

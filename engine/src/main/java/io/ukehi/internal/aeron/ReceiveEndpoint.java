@@ -74,7 +74,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     public InetSocketAddress receive(final ByteBuffer buffer)
     {
         final long nowNs = clock.nanoTime();
-        if (!sockets.isReading() || !pace.isDue(nowNs))
+        if (!sockets.isReading || !pace.isDue(nowNs))
         {
             return null;
         }
@@ -159,7 +159,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             // The driver counts only the first datagram, which may be a heartbeat.
             if (dispatch(buffer, datagram.position(), nextFrom, transportIndex) < datagram.position())
             {
-                sockets.onUncountedWork();
+                sockets.onIdleWork(-1);
             }
         }
         secondLook.onLook(total > 0);

@@ -62,15 +62,11 @@ public final class SharedMemory
      *
      * @param name          wanted directory.
      * @param lengthPerPeer as {@link #neededLength}.
-     * @return to be closed after the driver; null if the driver or its directory belongs to the application.
+     * @return to be closed after the driver; null if the directory belongs to the application.
      */
-    public static DriverDirectory take(
+    static DriverDirectory take(
         final DriverSettings settings, final String name, final long lengthPerPeer, final ErrorHandler errors)
     {
-        if (settings.isExternal())
-        {
-            return null;
-        }
         final long neededLength = neededLength(settings, lengthPerPeer);
         final DriverDirectory directory =
             DriverDirectory.isOurs(name) ? DriverDirectory.open(name, neededLength) : null;

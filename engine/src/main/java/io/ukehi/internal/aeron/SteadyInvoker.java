@@ -8,17 +8,22 @@ import org.agrona.concurrent.AgentTerminationException;
  * Runs a part of Aeron within the duty cycle. Aeron's own invoker would never run it again after the thread was
  * interrupted, as a thread pool does when it shuts down.
  */
-public final class SteadyInvoker extends AgentInvoker
+final class SteadyInvoker extends AgentInvoker
 {
     private final AgentInvoker invoker;
     private final ErrorHandler errors;
+    private final Runnable onWork;
 
-    /** @param invoker that is started, and closed by its owner. */
-    public SteadyInvoker(final AgentInvoker invoker, final ErrorHandler errors)
+    /**
+     * @param invoker that is started, and closed by its owner.
+     * @param onWork  called after each cycle that has done something.
+     */
+    SteadyInvoker(final AgentInvoker invoker, final ErrorHandler errors, final Runnable onWork)
     {
         super(errors, null, invoker.agent());
         this.invoker = invoker;
         this.errors = errors;
+        this.onWork = onWork;
     }
 
     @Override
@@ -30,7 +35,12 @@ public final class SteadyInvoker extends AgentInvoker
         }
         try
         {
-            return agent().doWork();
+            final int workCount = agent().doWork();
+            if (workCount > 0)
+            {
+                onWork.run();
+            }
+            return workCount;
         }
         catch (final AgentTerminationException ex)
         {

@@ -1,29 +1,17 @@
 package io.ukehi.internal.client;
 
 import io.aeron.Aeron;
-import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
-import io.aeron.driver.Configuration;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.TimeoutException;
 import io.ukehi.internal.Doorbell;
-import io.ukehi.internal.DriverDirectory;
-import io.ukehi.internal.InProcessClock;
 import io.ukehi.internal.MemberDriver;
-import io.ukehi.internal.aeron.DriverThreads;
+import io.ukehi.internal.aeron.ClientDriver;
+import io.ukehi.internal.aeron.DriverFiles;
 import io.ukehi.internal.aeron.NamedDirectory;
-import java.nio.MappedByteBuffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
@@ -36,36 +24,28 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class AeronLink implements AutoCloseable
 {
-    private static final long NO_DRIVER = 0;
-
-    /** Shared memory that an own driver needs, with a long command under way and its reply. */
-    private static final long DRIVER_LENGTH = 32 * 1024 * 1024;
-
-    /** Of the thread that resolves names and opens channels. By default it looks for such work every millisecond. */
-    private static final long MIN_REST_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long MAX_REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-
     private final LinkSettings ctx;
     private final boolean isOwn;
-    /** Of a driver that the client launches, unless the application has named it. */
-    private DriverDirectory ownDirectory;
-    private MediaDriver driver;
-    private DriverThreads threads;
-    /** Null as {@link OwnDriver#of} says. */
-    private final OwnDriver ownDriver;
+    /** Null if the client uses another driver than its own. */
+    private final ClientDriver driver;
+    private final IdleStrategy idleStrategy;
+    private String directoryName;
     private Aeron aeron;
     private long driverStartMs;
     private boolean hasLookedForBell;
     private Ringer ringer;
     /** For the ringer. Aeron unmaps its own when the driver is gone. */
-    private MappedByteBuffer countersFile;
+    private DriverFiles files;
 
     /** @throws RuntimeException if there is no media driver. */
     public AeronLink(final LinkSettings ctx)
     {
         this.ctx = ctx;
         isOwn = null == ctx.aeron();
-        ownDriver = OwnDriver.of(ctx);
+        driver = isOwn && ctx.embeddedDriver() ?
+            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()) : null;
+        idleStrategy =
+            null == driver || ctx.hasIdleStrategy() ? ctx.idleStrategy() : driver.clientIdle(ctx.idleStrategy());
         aeron = ctx.aeron();
         if (isOwn)
         {
@@ -73,8 +53,9 @@ public final class AeronLink implements AutoCloseable
             {
                 connect();
             }
-            catch (final RuntimeException ex)
+            catch (final Throwable ex)
             {
+                // Also after an Error, or the driver's threads would keep the process alive.
                 close();
                 throw ex;
             }
@@ -83,29 +64,12 @@ public final class AeronLink implements AutoCloseable
 
     private void connect()
     {
-        try
-        {
-            driver = ctx.embeddedDriver() ? launchDriver() : null;
-            final Aeron.Context aeronContext = new Aeron.Context().aeronDirectoryName(directory());
-            if (null != driver)
-            {
-                aeronContext.epochClock(new InProcessClock(SystemEpochClock.INSTANCE))
-                    .awaitingIdleStrategy(threads.awaiting(() -> LockSupport.parkNanos(MIN_REST_NS)))
-                    .driverTimeoutMs(InProcessClock.DRIVER_TIMEOUT_MS);
-            }
-            if (null != ownDriver)
-            {
-                ownDriver.applyTo(aeronContext);
-            }
-            aeron = Aeron.connect(aeronContext.errorHandler(
-                null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler()));
-            driverStartMs = startOfDriver(directory());
-        }
-        catch (final RuntimeException ex)
-        {
-            drop();
-            throw ex;
-        }
+        final Aeron.Context context =
+            null == driver ? new Aeron.Context().aeronDirectoryName(ctx.aeronDirectoryName()) : driver.launch();
+        directoryName = context.aeronDirectoryName();
+        aeron = Aeron.connect(
+            context.errorHandler(null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler()));
+        driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
     /** Aeron's default handler ends the program when the driver is gone; the client waits for the next one instead. */
@@ -115,35 +79,6 @@ public final class AeronLink implements AutoCloseable
         {
             System.err.println("ukehi: " + error);
         }
-    }
-
-    private MediaDriver launchDriver()
-    {
-        final String obstacle = null == ctx.aeronDirectoryName() ?
-            null : NamedDirectory.obstacle(ctx.aeronDirectoryName(), LockSupport::parkNanos);
-        if (null != obstacle)
-        {
-            throw new IllegalStateException(obstacle + ". This client starts its own driver: remove " +
-                "ukehi.client.aeron.dir, or name another directory");
-        }
-        threads = new DriverThreads(Thread::new, Thread::new);
-        final MediaDriver.Context driverContext = threads.applyTo(new MediaDriver.Context())
-            .threadingMode(ThreadingMode.SHARED)
-            .asyncExecutorIdleStrategy(new BackoffIdleStrategy(1, 1, MIN_REST_NS, MAX_REST_NS))
-            .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-            .dirDeleteOnStart(true)
-            .dirDeleteOnShutdown(true);
-        if (null == ctx.aeronDirectoryName())
-        {
-            ownDirectory = DriverDirectory.create(CommonContext.getAeronDirectoryName(), DRIVER_LENGTH);
-        }
-        driverContext.aeronDirectoryName(null == ownDirectory ? ctx.aeronDirectoryName() : ownDirectory.name());
-        return null == ownDriver ? MediaDriver.launch(driverContext) : ownDriver.launch(driverContext);
-    }
-
-    private String directory()
-    {
-        return null == driver ? ctx.aeronDirectoryName() : driver.aeronDirectoryName();
     }
 
     public Aeron aeron()
@@ -169,8 +104,8 @@ public final class AeronLink implements AutoCloseable
         {
             return false;
         }
-        return null == aeron || aeron.isClosed() || null != driver && threads.hasEnded() ||
-            isSilent && driverStartMs != startOfDriver(directory());
+        return null == aeron || aeron.isClosed() || null != driver && driver.hasEnded() ||
+            isSilent && driverStartMs != DriverFiles.read(directoryName, DriverFiles::startMs);
     }
 
     /**
@@ -193,6 +128,7 @@ public final class AeronLink implements AutoCloseable
         catch (final RuntimeException ignore)
         {
             // A driver that is starting or stopping counts as none; the next call tries again.
+            drop();
             return false;
         }
     }
@@ -218,17 +154,10 @@ public final class AeronLink implements AutoCloseable
     private void openRinger()
     {
         hasLookedForBell = true;
-        if (!isOwn || null != driver)
+        files = isOwn && null == driver ? DriverFiles.map(directoryName) : null;
+        if (null != files)
         {
-            return;
-        }
-        countersFile = files(directory()).mapExistingCncFile(message -> {});
-        if (null != countersFile)
-        {
-            final UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(countersFile);
-            final CountersReader counters = new CountersReader(
-                CncFileDescriptor.createCountersMetaDataBuffer(countersFile, metaData),
-                CncFileDescriptor.createCountersValuesBuffer(countersFile, metaData));
+            final CountersReader counters = files.counters();
             counters.forEach((id, typeId, key, label) ->
             {
                 if (Doorbell.TYPE_ID == typeId && null == ringer)
@@ -242,21 +171,21 @@ public final class AeronLink implements AutoCloseable
     /** How the waiting calls wait, unless the application has said so. */
     public IdleStrategy idleStrategy()
     {
-        return null == ownDriver || ctx.hasIdleStrategy() ? ctx.idleStrategy() : ownDriver.clientIdle();
+        return idleStrategy;
     }
 
     /** Runs a media driver that has no thread. Returns work done. */
     int invokeDriver()
     {
-        return null == ownDriver ? 0 : ownDriver.doWork();
+        return null == driver ? 0 : driver.doWork();
     }
 
     /** Something was handed to the media driver. */
     void onWork()
     {
-        if (null != ownDriver)
+        if (null != driver)
         {
-            ownDriver.onWork();
+            driver.onWork();
         }
         if (null != ringer)
         {
@@ -277,60 +206,23 @@ public final class AeronLink implements AutoCloseable
         }
     }
 
-    private void closeRinger()
-    {
-        CloseHelper.quietClose(ringer);
-        ringer = null;
-        BufferUtil.free(countersFile);
-        countersFile = null;
-        hasLookedForBell = false;
-    }
-
-    /** When the driver in a directory was started, in milliseconds since the epoch; 0 if none was. */
-    private static long startOfDriver(final String directoryName)
-    {
-        try
-        {
-            final MappedByteBuffer mapped = files(directoryName).mapExistingCncFile(message -> {});
-            if (null == mapped)
-            {
-                return NO_DRIVER;
-            }
-            final long startMs = mapped.capacity() < CncFileDescriptor.META_DATA_LENGTH ?
-                NO_DRIVER : CncFileDescriptor.startTimestampMs(CncFileDescriptor.createMetaDataBuffer(mapped));
-            BufferUtil.free(mapped);
-            return startMs;
-        }
-        catch (final RuntimeException ignore)
-        {
-            // It was removed at this moment.
-            return NO_DRIVER;
-        }
-    }
-
-    private static CommonContext files(final String directoryName)
-    {
-        return new CommonContext().aeronDirectoryName(directoryName).concludeAeronDirectory();
-    }
-
     /** Closes what belonged to a driver. */
-    void drop()
+    private void drop()
     {
-        closeRinger();
-        CloseHelper.quietCloseAll(
-            isOwn ? aeron : null, null == ownDriver ? null : ownDriver::stop, driver, ownDirectory);
         if (isOwn)
         {
+            CloseHelper.quietCloseAll(ringer, files, aeron, null == driver ? null : driver::stop);
+            ringer = null;
+            files = null;
+            hasLookedForBell = false;
             aeron = null;
         }
-        driver = null;
-        ownDirectory = null;
     }
 
     @Override
     public void close()
     {
         drop();
-        CloseHelper.close(ownDriver);
+        CloseHelper.close(driver);
     }
 }

@@ -5,6 +5,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.ukehi.internal.raft.Introduction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -22,9 +23,7 @@ import org.agrona.DirectBuffer;
  * affect the others. Errors are passed to the {@link PeerLinkListener}, and never end the node.
  * <p>
  * <b>Lengths.</b> Aeron accepts messages up to an eighth of a term buffer, at most 16 MiB. This class refuses a longer
- * one as if the peer were not connected, and reports it. Check the longest configured entry against {@link
- * AeronPeersContext#maxBulkMessageLength()} at the start. But an entry that is already in the log, from a time with
- * longer terms, must not stop every leader.
+ * one as if the peer were not connected, and opens the stream again with longer terms.
  * <p>
  * <b>Changes of members.</b> {@link #members} sets the members to link to; a link whose address has not changed stays
  * open. A node that is no member but introduces itself ({@link Introductions}) is a guest and gets a link as long as it
@@ -59,21 +58,10 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     /** How long a guest may be silent: it introduces itself once in {@link #RETRY_INTERVAL_NS}. */
     static final long GUEST_TIMEOUT_NS = 10 * RETRY_INTERVAL_NS;
 
-    /** Introduces this node to a peer. */
-    public interface Introducer
-    {
-        /**
-         * Introduces this node. A negative id means the other node that uses the member id.
-         *
-         * @return false if the message could not be sent. This is then called again soon.
-         */
-        boolean introduce(int toId);
-    }
-
     private final AeronPeersContext context;
     /** Replaced as a whole when a peer comes or goes, which may happen during a poll. */
     private PeerStreams[] peers = {};
-    private Introducer introducer = toId -> true;
+    private IntPredicate introducer = toId -> true;
     private long nowNs;
     private final InboundStream controlInbound;
     private final InboundStream bulkInbound;
@@ -113,11 +101,12 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     }
 
     /**
-     * Sets the object that introduces this node to its peers: to each as soon as it listens, and once a second.
+     * Sets what introduces this node to a peer, as soon as that listens and then once a second. A negative id means the
+     * other node that uses the member id. After a result of false, the call is repeated soon.
      *
      * @return this.
      */
-    public AeronPeers introducer(final Introducer newIntroducer)
+    public AeronPeers introducer(final IntPredicate newIntroducer)
     {
         introducer = newIntroducer;
         return this;
@@ -328,7 +317,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
 
     private int introduce(final PeerStreams peer, final int toId)
     {
-        if (peer.isIntroductionDue(nowNs) && introducer.introduce(toId))
+        if (peer.isIntroductionDue(nowNs) && introducer.test(toId))
         {
             peer.onIntroduced(nowNs, RETRY_INTERVAL_NS);
             return 1;

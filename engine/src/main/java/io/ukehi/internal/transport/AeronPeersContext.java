@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
-import io.aeron.logbuffer.FrameDescriptor;
 import io.ukehi.internal.aeron.GroupStreams;
 import java.util.Locale;
 import org.agrona.BitUtil;
@@ -114,12 +113,6 @@ public final class AeronPeersContext
     {
         listener = linkListener;
         return this;
-    }
-
-    /** Longest message of the bulk stream: header and block of an Append, and its frames. */
-    public int maxBulkMessageLength()
-    {
-        return FrameDescriptor.computeMaxMessageLength(bulkTermLength);
     }
 
     /** Greatest length of the streams to and from one peer in shared memory: three terms each. */

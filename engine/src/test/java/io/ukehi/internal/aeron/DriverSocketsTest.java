@@ -28,7 +28,7 @@ class DriverSocketsTest
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
     private volatile long nowNs = 1;
     private MediaDriver driver;
-    private InvokedDriver invoked;
+    private DriverSockets invoked;
     private Aeron aeron;
     private Subscription subscription;
     private ExclusivePublication publication;
@@ -41,7 +41,7 @@ class DriverSocketsTest
             .nanoClock(() -> nowNs)
             .threadingMode(ThreadingMode.INVOKER)
             .dirDeleteOnShutdown(true)));
-        invoked = new InvokedDriver(driver.sharedAgentInvoker(), sockets);
+        invoked = sockets.invokedBy(driver.sharedAgentInvoker());
         aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
             .driverAgentInvoker(driver.sharedAgentInvoker())
@@ -107,13 +107,13 @@ class DriverSocketsTest
     @Test
     void shouldEmptyASocketInOneCycle()
     {
-        sockets.isReading(false);
+        sockets.isReading = false;
         for (int i = 0; i < 50; i++)
         {
             offer();
             driver.sharedAgentInvoker().invoke();
         }
-        sockets.isReading(true);
+        sockets.isReading = true;
         nowNs += STEP_NS;
         driver.sharedAgentInvoker().invoke();
         int count = 0;
@@ -160,13 +160,13 @@ class DriverSocketsTest
             left -= fragments;
         }
         assertTrue(left > 0);
-        sockets.isReading(false);
+        sockets.isReading = false;
         for (int i = 0; i < 500; i++)
         {
             nowNs += 10_000;
             driver.sharedAgentInvoker().invoke();
         }
-        sockets.isReading(true);
+        sockets.isReading = true;
         driver.sharedAgentInvoker().invoke();
         assertTrue(poll() > 0);
     }

@@ -15,7 +15,7 @@ class InvokedDriverTest
     private final DriverSockets sockets = new DriverSockets();
     private final Driver driver = new Driver();
     private final AgentInvoker invoker = new AgentInvoker(Throwable::printStackTrace, null, driver);
-    private final InvokedDriver invoked = new InvokedDriver(invoker, sockets);
+    private final DriverSockets invoked = sockets.invokedBy(invoker);
 
     InvokedDriverTest()
     {
@@ -62,7 +62,7 @@ class InvokedDriverTest
         assertEquals(1, driver.readingCycles);
         invoked.flush();
         assertEquals(1, driver.readingCycles);
-        assertTrue(sockets.isReading());
+        assertTrue(sockets.isReading);
     }
 
     /** Sends a datagram in each cycle. */
@@ -76,7 +76,7 @@ class InvokedDriverTest
         public int doWork()
         {
             cycles++;
-            readingCycles += sockets.isReading() ? 1 : 0;
+            readingCycles += sockets.isReading ? 1 : 0;
             final int length = Math.min(left, MTU);
             left -= length;
             return length;

@@ -65,7 +65,7 @@ class NetworkPathTest
     {
         private final Sleeper sleeper = new Sleeper();
         private final MediaDriver driver;
-        private final InvokedDriver invoked;
+        private final DriverSockets invoked;
         private final Aeron aeron;
 
         End(final boolean isOffloading)
@@ -75,7 +75,7 @@ class NetworkPathTest
                 .aeronDirectoryName(CommonContext.generateRandomDirName()).nanoClock(() -> nowNs)
                 .threadingMode(ThreadingMode.INVOKER).asyncExecutorEnabled(false).errorHandler(errors::add)
                 .publicationTermBufferLength(TERM_LENGTH).dirDeleteOnShutdown(true)));
-            invoked = new InvokedDriver(driver.sharedAgentInvoker(), sockets);
+            invoked = sockets.invokedBy(driver.sharedAgentInvoker());
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .nanoClock(() -> nowNs).errorHandler(errors::add)
                 .driverAgentInvoker(driver.sharedAgentInvoker()).useConductorAgentInvoker(true));

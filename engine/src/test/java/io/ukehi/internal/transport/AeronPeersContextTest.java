@@ -2,7 +2,6 @@ package io.ukehi.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
@@ -31,13 +30,6 @@ class AeronPeersContextTest
         assertThrows(IllegalArgumentException.class, () -> new PeerEndpoint(1, "a", 0));
         assertThrows(IllegalArgumentException.class, () -> new PeerEndpoint(1, "a", 65_536));
         assertThrows(IllegalArgumentException.class, () -> new PeerEndpoint(1, "a|mtu=1408", 1));
-    }
-
-    @Test
-    void shouldTakeTheLongestAppendByDefault()
-    {
-        final int entryAndItsFrame = 1024 * 1024 + 4096;
-        assertTrue(new AeronPeersContext().maxBulkMessageLength() > 256 * 1024 + entryAndItsFrame);
     }
 
     @Test

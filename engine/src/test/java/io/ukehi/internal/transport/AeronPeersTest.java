@@ -153,8 +153,6 @@ class AeronPeersTest extends PeerLinkTest
         awaitConnected(one, two);
 
         final int termMaxLength = PeerNode.TERM_LENGTH / 8;
-        assertEquals(
-            termMaxLength, new AeronPeersContext().bulkTermLength(PeerNode.TERM_LENGTH).maxBulkMessageLength());
         final int maxLength = AeronPeersContext.MAX_MESSAGE_LENGTH;
         final int maxFrames = maxLength - PeerMessageSamples.APPEND_COVERED;
         final UnsafeBuffer log = new UnsafeBuffer(new byte[maxLength]);

@@ -1,4 +1,4 @@
-package io.ukehi.node;
+package io.ukehi.internal.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,31 +8,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.ErrorLog;
-import io.ukehi.internal.aeron.DriverSettings;
-import io.ukehi.internal.aeron.NetworkException;
-import io.ukehi.internal.aeron.NodeDriver;
-import io.ukehi.internal.aeron.SharedDriver;
-import io.ukehi.internal.transport.AeronPeersContext;
-import io.ukehi.internal.transport.ClientGatewayConfig;
-import io.ukehi.internal.transport.DropCounters;
-import io.ukehi.internal.transport.PeerEndpoint;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that has lost its driver. */
-class NodeAeronTest
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class NodeDriverTest
 {
     private static final long HOUR_NS = 3_600_000_000_000L;
 
@@ -43,7 +40,7 @@ class NodeAeronTest
     private SharedDriver shared;
     private long nowNs;
     private MediaDriver driver;
-    private NodeAeron aeron;
+    private NodeDriver aeron;
 
     private MediaDriver launchDriver()
     {
@@ -60,11 +57,8 @@ class NodeAeronTest
 
     private void open(final DriverSettings settings)
     {
-        aeron = new NodeAeron(
-            settings, new AeronPeersContext().endpoint(new PeerEndpoint(1, "localhost", 1)),
-            new ClientGatewayConfig().nodeId(1), client -> {}, new ErrorLog(errors::add), new DropCounters(),
-            SystemNanoClock.INSTANCE, null);
-        aeron.open();
+        aeron = new NodeDriver(settings, 0, shared, 0, null, new ErrorLog(errors::add), SystemNanoClock.INSTANCE);
+        aeron.open(client -> {}, null);
         assertEquals(0, errors.size());
     }
 
@@ -73,7 +67,7 @@ class NodeAeronTest
         driver = launchDriver();
         open(true);
         driver.close();
-        TestCluster.await(() ->
+        await(() ->
         {
             aeron.doWork(nowNs);
             return !aeron.isOpen();
@@ -82,10 +76,17 @@ class NodeAeronTest
         assertTrue(errors.get(0).getMessage().startsWith("the media driver is gone"), errors.get(0)::toString);
     }
 
+    private static void await(final BooleanSupplier condition)
+    {
+        while (!condition.getAsBoolean())
+        {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
     @AfterEach
     void close()
     {
-        aeron.closeLinks();
         aeron.close();
         CloseHelper.closeAll(driver, shared);
     }
@@ -95,22 +96,22 @@ class NodeAeronTest
     void shouldStopWhenAnErrorEndsTheThreadOfTheDriver(final boolean isShared)
     {
         final Error fault = new InternalError("a fault occurred in an unsafe memory access");
-        final IdleStrategy failing = NodeDriver.newThreads().awaiting(() ->
+        final IdleStrategy failing = new WaitForWork(null, 1, () ->
         {
             if (isFailing)
             {
                 throw fault;
             }
-            Thread.yield();
-        });
+            return WaitForWork.LOOK;
+        }, YieldingIdleStrategy.INSTANCE);
         final DriverSettings settings = new DriverSettings(
             1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing);
         shared = isShared ?
             new SharedDriver(settings, 2, 0, false, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) : null;
-        open(settings.sharing(shared, 0));
+        open(settings);
         isFailing = true;
         final NetworkException thrown = assertThrows(
-            NetworkException.class, () -> TestCluster.await(() -> aeron.doWork(nowNs) < 0));
+            NetworkException.class, () -> await(() -> aeron.doWork(nowNs) < 0));
         assertEquals(fault, thrown.getCause());
     }
 
@@ -129,12 +130,12 @@ class NodeAeronTest
     void shouldGiveUpWhenThereIsNoDriverForAMinute()
     {
         lose();
-        for (int i = 2; i < NodeAeron.MAX_ATTEMPTS; i++)
+        for (int i = 2; i < NodeDriver.MAX_ATTEMPTS; i++)
         {
-            nowNs += DriverSettings.ATTEMPT_INTERVAL_NS;
+            nowNs += NodeDriver.ATTEMPT_INTERVAL_NS;
             assertEquals(0, aeron.doWork(nowNs));
         }
-        nowNs += DriverSettings.ATTEMPT_INTERVAL_NS;
+        nowNs += NodeDriver.ATTEMPT_INTERVAL_NS;
         final NetworkException thrown = assertThrows(NetworkException.class, () -> aeron.doWork(nowNs));
         assertEquals("no media driver runs in " + directory.resolve("driver"), thrown.getMessage());
     }
@@ -147,9 +148,9 @@ class NodeAeronTest
         assertEquals(0, aeron.doWork(nowNs));
         assertFalse(aeron.isOpen());
         driver = launchDriver();
-        TestCluster.await(() ->
+        await(() ->
         {
-            nowNs += DriverSettings.ATTEMPT_INTERVAL_NS / 1_000;
+            nowNs += NodeDriver.ATTEMPT_INTERVAL_NS / 1_000;
             aeron.doWork(nowNs);
             return aeron.isOpen();
         });
@@ -163,7 +164,7 @@ class NodeAeronTest
         aeron.doWork(System.nanoTime());
         final File files = directory.resolve("driver").toFile();
         IoUtil.delete(files, false);
-        TestCluster.await(() ->
+        await(() ->
         {
             aeron.doWork(System.nanoTime());
             return files.exists();
