@@ -127,6 +127,12 @@ public final class ClientDriver implements AutoCloseable
             clientSleeper, sleepNs, () -> hasWork ? WaitForWork.LOOK_ONCE_MORE : sleepNs, NoOpIdleStrategy.INSTANCE);
     }
 
+    /** Any thread: ends the sleep of the client's thread. */
+    public void wakeClient()
+    {
+        clientSleeper.wake();
+    }
+
     /** Whether the driver's thread has failed or was interrupted. */
     public boolean hasEnded()
     {

@@ -174,6 +174,15 @@ public final class AeronLink implements AutoCloseable
         return idleStrategy;
     }
 
+    /** Any thread, also after the end: ends the sleep of the client's thread in {@link #idleStrategy()}. */
+    public void wake()
+    {
+        if (null != driver)
+        {
+            driver.wakeClient();
+        }
+    }
+
     /** Runs a media driver that has no thread. Returns work done. */
     int invokeDriver()
     {
