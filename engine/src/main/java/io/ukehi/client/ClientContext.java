@@ -2,11 +2,14 @@ package io.ukehi.client;
 
 import io.aeron.Aeron;
 import io.ukehi.internal.Setting;
+import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
+import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkSettings;
-import io.ukehi.internal.client.RequestEncoder;
+import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +36,82 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>
  * A context belongs to one client.
  */
-public final class ClientContext extends ClusterSettings
+public final class ClientContext
 {
     /** Aeron's longest message without the bytes before the command. */
     private static final int MAX_COMMAND_LENGTH_LIMIT = 16 * 1024 * 1024 - 1024;
     private static final int MESSAGES_PER_TERM = 8;
+
+    static
+    {
+        ContextAccess.linkSettings = ctx -> ((ClientContext)ctx).linkSettings();
+    }
+
+    /** Each constant of a setting adds itself to this list. */
+    static final SettingList ALL = new SettingList();
+
+    public static final String ENDPOINTS_PROP_NAME = "ukehi.client.endpoints";
+    static final Setting<String> ENDPOINTS = ALL.text(ENDPOINTS_PROP_NAME, "");
+
+    /**
+     * Client ports of the members: {@code 1=host:port,2=host:port}. {@code ipc} for a member on the same media driver,
+     * {@code aeron:...} for a channel with its own settings.
+     */
+    public ClientContext endpoints(final String value)
+    {
+        return set(ENDPOINTS, value);
+    }
+
+    public String endpoints()
+    {
+        return settings.get(ENDPOINTS);
+    }
+
+    public static final String CLUSTER_ID_PROP_NAME = "ukehi.client.cluster.id";
+    public static final long CLUSTER_ID_DEFAULT = 1;
+    static final Setting<Long> CLUSTER_ID = ALL.number(
+        CLUSTER_ID_PROP_NAME, CLUSTER_ID_DEFAULT, Long.MIN_VALUE, Long.MAX_VALUE);
+
+    /** Id of the cluster. */
+    public ClientContext clusterId(final long value)
+    {
+        return set(CLUSTER_ID, value);
+    }
+
+    public long clusterId()
+    {
+        return settings.get(CLUSTER_ID);
+    }
+
+    public static final String GROUP_ID_PROP_NAME = "ukehi.client.group.id";
+    public static final long GROUP_ID_DEFAULT = 0;
+    static final Setting<Long> GROUP_ID = ALL.number(GROUP_ID_PROP_NAME, GROUP_ID_DEFAULT, 0, Integer.MAX_VALUE);
+
+    /** Raft group within the cluster. */
+    public ClientContext groupId(final int value)
+    {
+        return set(GROUP_ID, value);
+    }
+
+    public int groupId()
+    {
+        return settings.intOf(GROUP_ID);
+    }
+
+    public static final String GROUPS_PROP_NAME = "ukehi.client.groups";
+    public static final long GROUPS_DEFAULT = 1;
+    static final Setting<Long> GROUPS = ALL.number(GROUPS_PROP_NAME, GROUPS_DEFAULT, 1, GroupStreams.MAX_GROUPS);
+
+    /** Groups in each member, as {@code ukehi.groups} of the members. A client uses one of them. */
+    public ClientContext groups(final int value)
+    {
+        return set(GROUPS, value);
+    }
+
+    public int groups()
+    {
+        return settings.intOf(GROUPS);
+    }
 
     public static final String AERON_DIR_PROP_NAME = "ukehi.client.aeron.dir";
     static final Setting<String> AERON_DIR = ALL.text(AERON_DIR_PROP_NAME, null);
@@ -76,7 +150,7 @@ public final class ClientContext extends ClusterSettings
     static final Setting<Boolean> DRIVER_INVOKER = ALL.flag(DRIVER_INVOKER_PROP_NAME, DRIVER_INVOKER_DEFAULT);
 
     /**
-     * The embedded driver has no thread. It runs in each call of `poll`, which must then come all the time, at least
+     * The embedded driver has no thread. It runs in each call of {@code poll}, which must then come all the time, at least
      * once a second. A command is faster by two changes of threads.
      */
     public ClientContext useDriverInvoker(final boolean value)
@@ -280,6 +354,7 @@ public final class ClientContext extends ClusterSettings
         return settings.intOf(FRAGMENT_LIMIT);
     }
 
+    final Settings settings;
     private Aeron aeron;
     private ErrorHandler errorHandler;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -296,7 +371,24 @@ public final class ClientContext extends ClusterSettings
 
     ClientContext(final Map<String, String> environment)
     {
-        super(environment);
+        settings = new Settings(ALL, environment);
+    }
+
+    private <T> ClientContext set(final Setting<T> setting, final T value)
+    {
+        settings.set(setting, value);
+        return this;
+    }
+
+    private ClientContext set(final Setting<Long> setting, final long value)
+    {
+        return set(setting, (Long)value);
+    }
+
+    /** The group whose streams the client uses. Members with one group use those of group 0. */
+    private int streamGroup()
+    {
+        return 1 == groups() ? 0 : groupId();
     }
 
     /**
@@ -311,7 +403,8 @@ public final class ClientContext extends ClusterSettings
         final List<String> wrong = new ArrayList<>();
         members = ClientEndpoint.parse(Objects.toString(endpoints(), ""), streamGroup(), wrong);
         wrong.forEach(problem -> problems.add(ENDPOINTS_PROP_NAME + ": " + problem));
-        concludeGroup(problems);
+        settings.check(1 == groups() || groupId() < groups(), GROUP_ID,
+            "less than " + GROUPS_PROP_NAME + " (" + groups() + ")", problems);
         concludeDriver(problems);
         settings.check(ResponseAddress.isRight(responseChannel()), RESPONSE_CHANNEL,
             "HOST, HOST:PORT or aeron:udp?endpoint=HOST:PORT, as the members reach it (port 0 picks one), or aeron:ipc",
@@ -334,7 +427,7 @@ public final class ClientContext extends ClusterSettings
         {
             final int longest = Math.clamp(maxCommandLength(), 1, MAX_COMMAND_LENGTH_LIMIT);
             termLength(Math.max(64 * 1024, BitUtil.findNextPositivePowerOfTwo(
-                MESSAGES_PER_TERM * (longest + RequestEncoder.COMMAND_OVERHEAD))));
+                MESSAGES_PER_TERM * (longest + RequestPublisher.COMMAND_OVERHEAD))));
         }
         settings.check(BitUtil.isPowerOfTwo(termLength()) && termLength() >= 64 * 1024, TERM_LENGTH,
             "a power of two, 64k to 1g, or 0 for what the longest command needs", problems);

@@ -1,5 +1,7 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminReplyDecoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
@@ -12,40 +14,45 @@ import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.client.ClientTransport;
-import io.ukehi.internal.client.LeaderFinder;
+import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.PushSubscriptions;
-import io.ukehi.internal.client.RequestEncoder;
-import io.ukehi.internal.client.ResponseAdapter;
+import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseHandler;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.HashMap;
+import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The implementation of {@link UkehiClient}, which documents the methods. It combines the connection to the leader, the
- * session, the queries, and the connections to the members.
+ * The duty cycle of a {@link UkehiClient}: it connects the client's parts, gives each its turn, and hands each message
+ * to the part that it concerns. Nothing here waits.
  * <p>
  * One thread. All work happens in {@link #offer} and {@link #poll}. A poll first reads the messages and then checks the
  * timeouts, so that it never gives up a command whose reply has arrived.
  */
 final class ClientCore implements ResponseHandler
 {
-    private final NanoClock clock;
-    private final ClientStats stats = new ClientStats();
+    final ClientStats stats = new ClientStats();
     final Listeners listeners = new Listeners();
-    private final RequestEncoder encoder;
-    private final ResponseAdapter adapter;
     final ClientTransport transport;
-    final MemberAnswers answers;
-    private final MemberClusters clusters;
-    private final LeaderLink leader;
+    final Members members;
+    final RequestPublisher requests;
+    final IdleStrategy idleStrategy;
+    final MemberClusters clusters;
+    final LeaderLink leader;
     final Session session;
-    private final Queries queries;
-    final AdminRequests admin;
+    final Queries queries;
     final PushSubscriptions pushes;
-    /** Names the client at the nodes. Changes with the session, so that late messages of an earlier one are ignored. */
-    private long clientId = newClientId();
-    private int maxCommandLength = Integer.MAX_VALUE - RequestEncoder.COMMAND_OVERHEAD;
+    /** By the member's id: answers to requests that were sent since {@link #forgetStatuses()}. */
+    final Map<Integer, MemberStatus> statuses = new HashMap<>();
+    /** To the last request of {@link #askAdmin}; null until it has come. */
+    AdminAnswer adminAnswer;
+    int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
+    private final NanoClock clock;
+    private long forgottenStatusId;
+    private long lastAdminId;
     private boolean isClosed;
     private boolean isCloseAsked;
 
@@ -60,25 +67,23 @@ final class ClientCore implements ResponseHandler
     {
         this.isSessionWanted = isSessionWanted;
         clock = ctx.nanoClock();
-        encoder = new RequestEncoder(ctx.clusterId(), ctx.groupId(), clientId);
-        adapter = new ResponseAdapter(ctx.clusterId(), ctx.groupId(), clientId, stats.dropped, this);
         final long nowNs = clock.nanoTime();
-        transport = new ClientTransport(ctx.linkSettings(), adapter, nowNs);
-        answers = new MemberAnswers(transport);
-        clusters = new MemberClusters(ctx, transport, member -> 0 != askStatus(member));
-        // Clients begin with different members, so that they do not flood one of them.
-        final int firstMember = (int)(clientId % transport.memberCount());
-        leader = new LeaderLink(ctx, transport, encoder, answers, stats, firstMember, nowNs);
-        session = new Session(ctx, encoder, leader, stats);
-        queries = new Queries(ctx, transport, encoder, stats, leader, firstMember);
-        admin = new AdminRequests(transport, encoder, leader);
-        pushes = new PushSubscriptions(leader::sendSubscribe, ctx.keepAliveTimeoutNs(), listeners::keep);
-        leader.search(LeaderFinder.NONE, nowNs);
-    }
-
-    private static long newClientId()
-    {
-        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        transport = new ClientTransport(ctx.linkSettings(), ctx.clusterId(), ctx.groupId(), stats.dropped, this, nowNs);
+        members = transport.members;
+        requests = transport.requests;
+        idleStrategy = transport.idleStrategy();
+        leader = new LeaderLink(ctx, transport, stats, nowNs);
+        session = new Session(ctx, transport, leader, listeners, stats);
+        queries = new Queries(ctx, transport, leader, listeners, stats);
+        clusters = new MemberClusters(ctx, transport, () ->
+        {
+            leader.search(null, clock.nanoTime());
+            queries.abandon();
+        });
+        pushes = new PushSubscriptions(
+            (id, source, position, credit, bytes) ->
+                leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
+            ctx.keepAliveTimeoutNs(), listeners::keep);
     }
 
     long offer(final DirectBuffer buffer, final int offset, final int length)
@@ -96,9 +101,14 @@ final class ClientCore implements ResponseHandler
         return isConnected() ? session.offer(buffer, offset, length) : absence();
     }
 
-    private boolean isConnected()
+    boolean isClosed()
     {
-        return leader.isFound() && (session.isOpen() || !isSessionWanted);
+        return isClosed;
+    }
+
+    boolean isConnected()
+    {
+        return !isClosed && leader.isFound() && (session.isOpen() || !isSessionWanted);
     }
 
     /** Why no command can be sent to a leader. */
@@ -141,25 +151,8 @@ final class ClientCore implements ResponseHandler
         return queries.offer(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
-    void forgetQuery(final long correlationId)
-    {
-        queries.forget(correlationId);
-    }
-
-    int poll(final ReplyListener replyListener)
-    {
-        return poll(replyListener, null);
-    }
-
-    int poll(final ReplyListener replyListener, final QueryListener queryListener)
-    {
-        final int work = pollKeepingFailures(replyListener, queryListener);
-        listeners.rethrow();
-        return work;
-    }
-
     /** What listeners throw waits for {@link Listeners#rethrow()}. */
-    int pollKeepingFailures(final ReplyListener replyListener, final QueryListener queryListener)
+    int poll(final ReplyListener replyListener, final QueryListener queryListener)
     {
         listeners.begin(replyListener, queryListener);
         int work = 0;
@@ -174,7 +167,7 @@ final class ClientCore implements ResponseHandler
             else
             {
                 isClosed = true;
-                work = queries.abandon(listeners) + session.lose(listeners);
+                work = queries.abandon() + session.lose();
             }
         }
         finally
@@ -191,7 +184,7 @@ final class ClientCore implements ResponseHandler
     /** Sends what was offered; returns how many commands. */
     int flush()
     {
-        return !isClosed && isConnected() && session.isDue() ? session.flush(clock.nanoTime()) : 0;
+        return isConnected() && session.isDue() ? session.flush(clock.nanoTime()) : 0;
     }
 
     /** If a listener calls this, it takes effect at the end of the poll. */
@@ -212,27 +205,36 @@ final class ClientCore implements ResponseHandler
         transport.close();
     }
 
-    /**
-     * Sends a status request to a member.
-     *
-     * @return correlation id of the request, or 0 if it cannot be sent now.
-     */
-    long askStatus(final int index)
+    void checkOpen()
     {
-        final String channel = transport.member(index).isConnected() ? transport.responseChannel(index) : null;
-        if (null == channel)
+        if (isClosed)
         {
-            return 0;
+            throw new UkehiClientException("the client is closed");
         }
-        final long correlationId = answers.nextStatusId();
-        final int length = encoder.statusRequest(correlationId, transport.responseStreamId(), channel);
-        return transport.member(index).offer(encoder.buffer(), 0, length) > 0 ? correlationId : 0;
     }
 
-    /** Gives up a command without calling a listener; false if it has ended already. */
-    boolean forget(final long correlationId)
+    /** Throws if the client is closed, or its members belong to different clusters. */
+    void checkUsable()
     {
-        return session.contains(correlationId) && listeners.forget(correlationId);
+        checkOpen();
+        if (clusters.isSplit())
+        {
+            throw new TwoClustersException(clusters.split());
+        }
+    }
+
+    void forgetStatuses()
+    {
+        forgottenStatusId = requests.lastStatusId();
+        statuses.clear();
+    }
+
+    /** Sends an operator's request to a member, after a Connect; false if that is not possible now. */
+    boolean askAdmin(final Member member, final AdminOperation operation, final int targetId, final String subject)
+    {
+        adminAnswer = null;
+        return !transport.isClosed() && leader.connect(member, 0) &&
+            requests.admin(member, ++lastAdminId, operation, targetId, subject);
     }
 
     int outstandingCount()
@@ -240,57 +242,20 @@ final class ClientCore implements ResponseHandler
         return session.size() - listeners.forgottenCount();
     }
 
-    UkehiClient.State state()
-    {
-        if (isClosed)
-        {
-            return UkehiClient.State.CLOSED;
-        }
-        return isConnected() ? UkehiClient.State.CONNECTED : UkehiClient.State.CONNECTING;
-    }
-
     int leaderId()
     {
-        return !isClosed && isConnected() ? leader.connection().memberId() : -1;
-    }
-
-    long term()
-    {
-        return leader.term();
-    }
-
-    int maxCommandLength()
-    {
-        return maxCommandLength;
-    }
-
-    ClientStats stats()
-    {
-        return stats;
+        return isConnected() ? leader.member().id : -1;
     }
 
     private int doWork(final long nowNs)
     {
-        int work = 0;
-        if (transport.renew(!leader.isFound(), nowNs))
-        {
-            // Commands wait for the leader to be found again; queries may have gone down with the driver.
-            stats.driversLost++;
-            leader.search(LeaderFinder.NONE, nowNs);
-            leader.onForgotten(nowNs);
-            work += queries.abandon(listeners);
-        }
-        work += transport.doWork(nowNs);
-        for (Integer image = transport.pollLostImage(); null != image; image = transport.pollLostImage())
-        {
-            leader.onImageGone(image, nowNs);
-        }
+        int work = transport.doWork(!leader.isFound(), nowNs);
         work += clusters.doWork(nowNs);
         work += clusters.isSplit() ? 0 : leader.doWork(nowNs);
-        work += queries.doWork(nowNs, listeners);
+        work += queries.doWork(nowNs);
         // Until all members have answered, the leader may be a stray member of another cluster.
         final boolean isLed = leader.isFound() && clusters.isSettled();
-        final long identity = isLed ? clusters.identityOf(leader.member()) : 0;
+        final long identity = isLed ? leader.member().identity : 0;
         session.onIdentity(identity);
         pushes.identity(identity);
         work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
@@ -303,61 +268,43 @@ final class ClientCore implements ResponseHandler
         return work + (isSessionDue ? session.doWork(nowNs) : 0);
     }
 
-    /**
-     * A member has sent the identity of its cluster.
-     *
-     * @return false if members belong to different clusters: then this client follows no leader.
-     */
-    private boolean isOneCluster(final int from, final long identity)
-    {
-        final boolean wasSplit = clusters.isSplit();
-        clusters.onTold(from, identity);
-        onClusters(wasSplit);
-        return !clusters.isSplit();
-    }
-
-    private void onClusters(final boolean wasSplit)
-    {
-        if (clusters.isSplit() != wasSplit)
-        {
-            leader.search(LeaderFinder.NONE, clock.nanoTime());
-            queries.abandon(listeners);
-        }
-    }
-
-    /** Which endpoints belong to which cluster, for people; null if only one cluster is known. */
-    String twoClusters()
-    {
-        return clusters.isSplit() ? clusters.describe() : null;
-    }
-
-    /** The session has ended. Unanswered commands end as unknown, and the next session gets a new id. */
+    /** The session has ended. Unanswered commands end as unknown, and late messages to the old id are ignored. */
     private int loseSession(final long nowNs)
     {
         stats.sessionsLost++;
-        clientId = newClientId();
-        encoder.clientId(clientId);
-        adapter.clientId(clientId);
-        leader.search(leader.member(), nowNs);
-        // Later replies to the old id are dropped.
-        leader.onForgotten(nowNs);
-        return queries.abandon(listeners) + session.lose(listeners);
+        transport.drawClientId();
+        leader.reconnect(leader.member(), nowNs);
+        return queries.abandon() + session.lose();
     }
 
     private void sayGoodbye()
     {
-        final int length = encoder.close();
-        for (int i = 0; i < transport.memberCount(); i++)
+        for (final Member member : members.all())
         {
-            if (answers.hasBeenAsked(i))
+            if (member.wasAsked)
             {
-                transport.member(i).offer(encoder.buffer(), 0, length);
+                requests.close(member);
             }
         }
     }
 
+    /** The member with an id. If there is none, this counts its message as foreign and returns null. */
+    private Member sender(final int nodeId)
+    {
+        final Member member = members.withId(nodeId);
+        stats.dropped.foreign += null == member ? 1 : 0;
+        return member;
+    }
+
+    /** A member has sent the identity of its cluster. Returns false if members belong to different clusters. */
+    private boolean isOneCluster(final Member from, final long identity)
+    {
+        clusters.onIdentity(from, identity);
+        return !clusters.isSplit();
+    }
+
     @Override
-    public void onConnectReply(final ConnectReplyDecoder reply, final int aeronSessionId)
+    public void onConnectReply(final ConnectReplyDecoder reply, final int image)
     {
         final short rawCode = reply.codeRaw();
         if (rawCode > ConnectCode.NOT_BEGUN.value() || reply.maxCommandLength() < 0)
@@ -365,49 +312,61 @@ final class ClientCore implements ResponseHandler
             stats.dropped.malformed++;
             return;
         }
-        final int from = transport.indexOf(reply.nodeId());
-        if (LeaderFinder.NONE == from)
+        final Member from = sender(reply.nodeId());
+        if (null != from)
         {
-            stats.dropped.foreign++;
-            return;
+            from.answer = ConnectCode.get(rawCode);
+            if (isOneCluster(from, reply.identity()) && leader.onConnectReply(from, reply, image, clock.nanoTime()))
+            {
+                onTermOfLeader();
+            }
         }
-        final ConnectCode code = ConnectCode.get(rawCode);
-        answers.onConnectReply(from, code);
-        if (!isOneCluster(from, reply.identity()))
-        {
-            return;
-        }
-        final long nowNs = clock.nanoTime();
-        if (leader.onConnectReply(reply, from, code, aeronSessionId, nowNs))
-        {
-            onTermOfLeader(nowNs);
-        }
-    }
-
-    private void onTermOfLeader(final long nowNs)
-    {
-        session.onTermOfLeader(nowNs);
-        final int messageLength = leader.connection().maxMessageLength();
-        maxCommandLength = Math.min(
-            leader.maxCommandLength(), Math.max(0, messageLength - RequestEncoder.COMMAND_OVERHEAD));
     }
 
     @Override
-    public void onReplies(final int aeronSessionId)
+    public void onRedirect(final RedirectDecoder redirect, final int image)
     {
-        leader.onHeard(aeronSessionId);
+        final Member from = members.senderOf(image);
+        if ((null == from || isOneCluster(from, redirect.identity())) &&
+            leader.onRedirect(from, members.withId(redirect.leaderId()), redirect.term(), clock.nanoTime()))
+        {
+            onTermOfLeader();
+        }
+    }
+
+    private void onTermOfLeader()
+    {
+        session.onTermOfLeader(clock.nanoTime());
+        final int room = leader.member().maxMessageLength() - RequestPublisher.COMMAND_OVERHEAD;
+        maxCommandLength = Math.min(leader.member().maxCommandLength, Math.max(0, room));
+    }
+
+    @Override
+    public void onHeard(final int image)
+    {
+        leader.onHeard(image);
+    }
+
+    @Override
+    public void onSessionOpened(final SessionOpenedDecoder opened, final int image)
+    {
+        leader.onHeard(image);
+        if (leader.isFrom(image) && !session.isOpen() && !session.onOpened(opened))
+        {
+            leader.search(null, clock.nanoTime());
+        }
     }
 
     @Override
     public void onReply(
         final ReplyRecordDecoder reply,
         final int leaderId,
-        final int aeronSessionId,
+        final int image,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
-        if (!session.onReply(reply, leaderId, aeronSessionId, buffer, offset, length, listeners))
+        if (!session.onReply(reply, leaderId, image, buffer, offset, length))
         {
             loseSession(clock.nanoTime());
         }
@@ -415,92 +374,64 @@ final class ClientCore implements ResponseHandler
 
     @Override
     public void onQueryReply(
-        final QueryReplyDecoder reply,
-        final int aeronSessionId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
+        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
     {
-        leader.onHeard(aeronSessionId);
-        queries.onReply(reply, buffer, offset, length, listeners);
+        queries.onReply(reply, buffer, offset, length);
     }
 
     @Override
     public void onStreamData(
-        final StreamDataDecoder data, final int aeronSessionId, final DirectBuffer buffer, final int offset,
-        final int length)
+        final StreamDataDecoder data, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
-        leader.onHeard(aeronSessionId);
+        leader.onHeard(image);
         pushes.onStreamData(data, buffer, offset, length, clock.nanoTime());
     }
 
     @Override
     public void onAdminReply(final AdminReplyDecoder reply)
     {
-        admin.onReply(reply);
-    }
-
-    @Override
-    public void onMembers(final MembersDecoder members)
-    {
-        if (transport.onMembers(members.index(), members.endpoints(), clock.nanoTime()))
+        if (reply.correlationId() == lastAdminId)
         {
-            answers.onMembers();
-            leader.onMembers();
+            adminAnswer = new AdminAnswer(
+                reply.codeRaw() > AdminCode.STOPPED.value() ? AdminCode.NULL_VAL : reply.code(), reply.text());
         }
-        final boolean wasSplit = clusters.isSplit();
-        clusters.onMembers();
-        onClusters(wasSplit);
-    }
-
-    @Override
-    public void onSessionOpened(final SessionOpenedDecoder opened, final int aeronSessionId)
-    {
-        leader.onHeard(aeronSessionId);
-        if (leader.isFrom(aeronSessionId) && !session.isOpen() && !session.onOpened(opened))
-        {
-            leader.search(LeaderFinder.NONE, clock.nanoTime());
-        }
-    }
-
-    @Override
-    public void onRedirect(final RedirectDecoder redirect, final int aeronSessionId)
-    {
-        final long nowNs = clock.nanoTime();
-        final int likely = transport.indexOf(redirect.leaderId());
-        final int from = leader.memberOf(aeronSessionId);
-        if (LeaderFinder.NONE != from && !isOneCluster(from, redirect.identity()))
-        {
-            return;
-        }
-        if (leader.onRedirect(aeronSessionId, likely, redirect.term(), nowNs))
-        {
-            onTermOfLeader(nowNs);
-        }
-    }
-
-    @Override
-    public void onKeepAlive(final int aeronSessionId)
-    {
-        leader.onHeard(aeronSessionId);
-    }
-
-    @Override
-    public void onClose(final int aeronSessionId)
-    {
-        leader.onImageGone(aeronSessionId, clock.nanoTime());
     }
 
     @Override
     public void onStatusReply(final StatusReplyDecoder reply)
     {
-        final int from = transport.indexOf(reply.nodeId());
-        if (LeaderFinder.NONE == from)
+        final Member from = sender(reply.nodeId());
+        if (null != from)
         {
-            stats.dropped.foreign++;
-            return;
+            // A member that cannot answer at once keeps only the latest request, which may not be the awaited one.
+            if (reply.correlationId() > forgottenStatusId)
+            {
+                statuses.put(from.id, MemberStatus.of(reply));
+            }
+            clusters.onIdentity(from, reply.identity());
         }
-        answers.onStatusReply(from, reply);
-        isOneCluster(from, reply.identity());
+    }
+
+    @Override
+    public void onMembers(final MembersDecoder report)
+    {
+        members.onReport(report.index(), report.endpoints(), clock.nanoTime());
+        leader.onMembers();
+        clusters.compare();
+    }
+
+    @Override
+    public void onClose(final int image)
+    {
+        leader.onClose(image, clock.nanoTime());
+    }
+
+    /** Commands wait for the leader to be found again; queries may have gone down with the driver. */
+    @Override
+    public void onNewDriver(final long nowNs)
+    {
+        stats.driversLost++;
+        leader.reconnect(null, nowNs);
+        queries.abandon();
     }
 }

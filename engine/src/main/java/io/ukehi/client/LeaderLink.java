@@ -2,111 +2,77 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
-import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.internal.client.LeaderWatch;
-import io.ukehi.internal.client.MemberConnection;
-import io.ukehi.internal.client.RequestEncoder;
-import io.ukehi.internal.client.StandbyLinks;
-import org.agrona.DirectBuffer;
+import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.Members;
+import io.ukehi.internal.client.RequestPublisher;
 
 /**
  * A client's connection to the leader. It finds the leader, watches it, and searches again when the leader is silent or
- * names another one. Owned by the thread that uses the client.
+ * names another one.
+ * <p>
+ * It also stays connected to the followers. So a new leader already knows the client and announces itself at once. To
+ * open a connection during a failover would take several round trips between two media drivers. Messages to followers
+ * are rare and begin late, so that a client that lives for a moment connects to the leader only. Owned by the thread
+ * that uses the client; times in nanoseconds.
  */
 final class LeaderLink
 {
-    private static final int NONE = LeaderFinder.NONE;
     /** Followers get KeepAlives less often than a silent leader, by this factor. */
     private static final int STANDBY_FACTOR = 10;
 
-    private final ClientTransport transport;
-    private final RequestEncoder encoder;
-    private final MemberAnswers answers;
-    private final StandbyLinks links;
+    /** Factor for the interval of Connects to a member that has no room for this client. */
+    private static final int PAUSE = 10;
+
+    private final Members members;
+    private final RequestPublisher requests;
     private final ClientStats stats;
     private final LeaderFinder finder;
     private final LeaderWatch watch;
     private final int endpointCount;
-    private boolean isFound;
-    private int lastLeader = NONE;
+    private final long standbyIntervalNs;
+    private long standbyDueNs;
+    private Member leader;
+    private Member lastLeader;
     private long lastTerm;
 
-    /** @param firstMember with which the first search begins. */
-    LeaderLink(
-        final ClientContext ctx,
-        final ClientTransport transport,
-        final RequestEncoder encoder,
-        final MemberAnswers answers,
-        final ClientStats stats,
-        final int firstMember,
-        final long nowNs)
+    LeaderLink(final ClientContext ctx, final ClientTransport transport, final ClientStats stats, final long nowNs)
     {
-        this.transport = transport;
-        this.encoder = encoder;
-        this.answers = answers;
         this.stats = stats;
-        endpointCount = ctx.tellsEndpointCount() ? ctx.members().size() : 0;
-        finder = new LeaderFinder(
-            transport.memberCount(), firstMember, ctx.backoffMinNs(), ctx.backoffMaxNs(), this::sendConnect);
+        members = transport.members;
+        requests = transport.requests;
+        endpointCount = ctx.tellsEndpointCount() ? members.count() : 0;
+        finder = new LeaderFinder(members.count(), transport.firstMember.index, ctx.backoffMinNs(), ctx.backoffMaxNs(),
+            (index, correlationId) -> connect(members.all()[index], correlationId));
         watch = new LeaderWatch(ctx.keepAliveIntervalNs(), ctx.keepAliveTimeoutNs());
-        links = new StandbyLinks(
-            transport, encoder, this::sendConnect, STANDBY_FACTOR * ctx.keepAliveIntervalNs(), nowNs);
+        standbyIntervalNs = STANDBY_FACTOR * ctx.keepAliveIntervalNs();
+        standbyDueNs = nowNs + standbyIntervalNs;
+        search(null, nowNs);
     }
 
-    /** There are more members than before. */
+    /** There may be more members than before. */
     void onMembers()
     {
-        finder.memberCount(transport.memberCount());
-        links.onMembers();
-    }
-
-    /** This client has another name, or listens elsewhere. */
-    void onForgotten(final long nowNs)
-    {
-        links.onForgotten(nowNs);
+        finder.memberCount(members.count());
     }
 
     boolean isFound()
     {
-        return isFound;
+        return null != leader;
     }
 
-    /** The member that leads, or {@link LeaderFinder#NONE} while it is looked for. */
-    int member()
+    /** The member that leads, or null while it is looked for. */
+    Member member()
     {
-        return finder.leader();
-    }
-
-    /** The connection to the leader; only while there is one. */
-    MemberConnection connection()
-    {
-        return transport.member(finder.leader());
-    }
-
-    /** The member with an id, or {@link LeaderFinder#NONE}. */
-    int indexOf(final int memberId)
-    {
-        return transport.indexOf(memberId);
-    }
-
-    /** Which member answers by an image, or {@link LeaderFinder#NONE}. */
-    int memberOf(final int aeronSessionId)
-    {
-        return links.memberOf(aeronSessionId);
+        return leader;
     }
 
     /** Whether a message comes from the leader, by the image that brought it. */
     boolean isFrom(final int aeronSessionId)
     {
-        return isFound && links.isFrom(finder.leader(), aeronSessionId);
-    }
-
-    /** Longest command that the leader takes, in bytes; only while there is one. */
-    int maxCommandLength()
-    {
-        return links.maxCommandLength(finder.leader());
+        return null != leader && leader.hasSent(aeronSessionId);
     }
 
     /** Highest term heard of. */
@@ -121,68 +87,92 @@ final class LeaderLink
         return finder.absence();
     }
 
-    /** Searches for the leader, with the likely one first, or {@link LeaderFinder#NONE}. */
-    void search(final int likely, final long nowNs)
+    /** Searches for the leader, with the likely one first unless that is null. */
+    void search(final Member likely, final long nowNs)
     {
-        isFound = false;
+        leader = null;
         stats.searches++;
-        finder.search(likely, nowNs);
+        finder.search(indexOf(likely), nowNs);
+    }
+
+    /** As {@link #search}, for a client that no member knows: it has another id, or listens elsewhere. */
+    void reconnect(final Member likely, final long nowNs)
+    {
+        search(likely, nowNs);
+        for (final Member member : members.all())
+        {
+            member.isOpen = false;
+            member.isUrged = false;
+            member.pause = 0;
+        }
+        standbyDueNs = nowNs + standbyIntervalNs;
+    }
+
+    private static int indexOf(final Member member)
+    {
+        return null == member ? LeaderFinder.NONE : member.index;
     }
 
     int doWork(final long nowNs)
     {
-        return isFound ? watch(nowNs) + links.doWork(finder.leader(), nowNs) : finder.doWork(nowNs);
+        return null == leader ? finder.doWork(nowNs) : watchLeader(nowNs) + greetFollowers(nowNs);
     }
 
-    private int watch(final long nowNs)
+    private int watchLeader(final long nowNs)
     {
-        final MemberConnection leader = connection();
         final boolean isDue = watch.isDue(nowNs);
         if (!leader.isConnected() || watch.isLost(nowNs))
         {
-            search(NONE, nowNs);
+            search(null, nowNs);
             return 1;
         }
-        if (isDue)
+        // A KeepAlive that cannot be sent counts as one without an answer: the leader accepts nothing.
+        return isDue && requests.keepAlive(leader) ? 1 : 0;
+    }
+
+    /** Sends each a KeepAlive, or a Connect if it has not answered or has closed the connection. */
+    private int greetFollowers(final long nowNs)
+    {
+        if (nowNs - standbyDueNs < 0)
         {
-            // A KeepAlive that cannot be sent counts as one without an answer: the leader accepts nothing.
-            leader.offer(encoder.buffer(), 0, encoder.keepAlive());
-            return 1;
+            return 0;
         }
-        return 0;
+        standbyDueNs = nowNs + standbyIntervalNs;
+        int workCount = 0;
+        for (final Member member : members.all())
+        {
+            if (member != leader && --member.pause < 0)
+            {
+                final boolean isSent = member.isOpen && member.isHeard ?
+                    requests.keepAlive(member) : connect(member, 0);
+                workCount += isSent ? 1 : 0;
+                member.pause = 0;
+                member.isHeard = false;
+            }
+        }
+        return workCount;
     }
 
     /** Sends a Connect to a member; false if that is not possible now. */
-    boolean sendConnect(final int index, final long correlationId)
+    boolean connect(final Member member, final long correlationId)
     {
-        final MemberConnection member = transport.member(index);
-        // Asked only for a connected member, whose name is known to resolve.
-        final String channel = member.isConnected() ? transport.responseChannel(index) : null;
-        if (null == channel)
+        return requests.connect(member, correlationId, endpointCount);
+    }
+
+    /** Whether a member knows this client. If not, this sends a Connect at once, and again soon if no answer comes. */
+    boolean isOpen(final Member member, final long nowNs)
+    {
+        if (member == leader || member.isOpen)
         {
-            return false;
+            return true;
         }
-        final int length = encoder.connect(correlationId, transport.responseStreamId(), channel, endpointCount);
-        answers.onAsked(index);
-        return member.offer(encoder.buffer(), 0, length) > 0;
-    }
-
-    /** Sends a Subscribe with these fields to the leader; false if that is not possible now. */
-    boolean sendSubscribe(
-        final long subscriptionId,
-        final SourceKind source,
-        final long position,
-        final long credit,
-        final DirectBuffer bytes)
-    {
-        return isFound && connection().offer(encoder.buffer(), 0, encoder.subscribe(
-            subscriptionId, source, position, credit, bytes, 0, bytes.capacity())) > 0;
-    }
-
-    /** Whether a member that does not lead knows this client. If not, this sends it a Connect. */
-    boolean isOpen(final int index, final long nowNs)
-    {
-        return links.isOpen(index, nowNs);
+        final long waitNs = 0 == member.pause ? standbyIntervalNs / STANDBY_FACTOR : PAUSE * standbyIntervalNs;
+        if ((!member.isUrged || nowNs - member.urgedNs >= waitNs) && connect(member, 0))
+        {
+            member.isUrged = true;
+            member.urgedNs = nowNs;
+        }
+        return false;
     }
 
     /** A message has come, from the leader or another member. */
@@ -191,41 +181,40 @@ final class LeaderLink
         if (isFrom(aeronSessionId))
         {
             watch.onHeard();
+            return;
         }
-        else
+        final Member from = members.senderOf(aeronSessionId);
+        if (null != from)
         {
-            links.onHeard(aeronSessionId);
+            from.isHeard = true;
         }
     }
 
-    /**
-     * A member has answered a Connect.
-     *
-     * @param from           the member.
-     * @param aeronSessionId of the image that brought the answer.
-     * @return whether this has found the leader.
-     */
-    boolean onConnectReply(
-        final ConnectReplyDecoder reply,
-        final int from,
-        final ConnectCode code,
-        final int aeronSessionId,
-        final long nowNs)
+    /** A member has given its {@link Member#answer} to a Connect. Returns whether this has found the leader. */
+    boolean onConnectReply(final Member from, final ConnectReplyDecoder reply, final int image, final long nowNs)
     {
-        final int likely = transport.indexOf(reply.leaderId());
-        final long term = reply.term();
-        links.onConnectReply(from, code, aeronSessionId, reply.maxCommandLength());
-        if (!finder.onConnectReply(reply.correlationId(), from, likely, term, code, nowNs))
+        // A member without room answers through a publication that it closes soon.
+        from.isOpen = ConnectCode.SESSION_LIMIT != from.answer;
+        from.isHeard = true;
+        from.image = image;
+        from.maxCommandLength = reply.maxCommandLength();
+        from.pause = from.isOpen ? 0 : PAUSE;
+        if (from.isOpen)
+        {
+            // A member soon drops clients that send only Connect. If this cannot be sent, the next greeting repairs it.
+            requests.keepAlive(from);
+        }
+        final int likely = indexOf(members.withId(reply.leaderId()));
+        if (!finder.onConnectReply(reply.correlationId(), from.index, likely, reply.term(), from.answer, nowNs))
         {
             return false;
         }
-        onFound(from, term, nowNs);
+        onFound(from, reply.term(), nowNs);
         return true;
     }
 
-    private void onFound(final int from, final long term, final long nowNs)
+    private void onFound(final Member from, final long term, final long nowNs)
     {
-        isFound = true;
         stats.connects++;
         watch.onConnected(nowNs);
         if (from == lastLeader && term == lastTerm)
@@ -236,31 +225,29 @@ final class LeaderLink
         {
             watch.onNewLeader();
         }
+        leader = from;
         lastLeader = from;
         lastTerm = term;
     }
 
     /**
-     * A member announces who leads.
+     * A member announces who leads. Either member is null if it is not known.
      *
-     * @param aeronSessionId of the image that brought the message.
-     * @param likely         the leader that it names, or {@link LeaderFinder#NONE}.
      * @return whether this has found the leader, or the same leader was elected again. In both cases commands of an
      *         earlier term may be lost.
      */
-    boolean onRedirect(final int aeronSessionId, final int likely, final long term, final long nowNs)
+    boolean onRedirect(final Member from, final Member likely, final long term, final long nowNs)
     {
-        final int from = links.memberOf(aeronSessionId);
-        if (NONE != from && from == likely && finder.onProclaimed(from, term))
+        if (null != from && from == likely && finder.onProclaimed(from.index, term))
         {
             onFound(from, term, nowNs);
             return true;
         }
-        if (finder.onRedirect(isFrom(aeronSessionId), likely, term, nowNs))
+        if (finder.onRedirect(null != from && from == leader, indexOf(likely), term, nowNs))
         {
             search(likely, nowNs);
         }
-        else if (isFound && likely == finder.leader() && term > lastTerm)
+        else if (null != leader && likely == leader && term > lastTerm)
         {
             lastTerm = term;
             return true;
@@ -269,12 +256,16 @@ final class LeaderLink
     }
 
     /** Followers also close connections, if they have not heard from the client for a while. */
-    void onImageGone(final int aeronSessionId, final long nowNs)
+    void onClose(final int aeronSessionId, final long nowNs)
     {
         if (isFrom(aeronSessionId))
         {
-            search(NONE, nowNs);
+            search(null, nowNs);
         }
-        links.onImageGone(aeronSessionId);
+        final Member from = members.senderOf(aeronSessionId);
+        if (null != from)
+        {
+            from.isOpen = false;
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the end of the poll and then thrown to the caller; otherwise Aeron's error handler would get it. Owned by the thread
  * that uses the client.
  */
-final class Listeners implements QueryListener
+final class Listeners
 {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
@@ -57,10 +57,10 @@ final class Listeners implements QueryListener
         }
     }
 
-    /** From now on no listener is called for this command. Returns false if that was set before. */
-    boolean forget(final long correlationId)
+    /** From now on no listener is called for this command, which has not ended. */
+    void forget(final long correlationId)
     {
-        return forgotten.add(correlationId);
+        forgotten.add(correlationId);
     }
 
     /** Number of commands for which no listener is called. */
@@ -100,8 +100,14 @@ final class Listeners implements QueryListener
         }
     }
 
-    @Override
-    public void onQuery(
+    /** A query has ended without an answer. */
+    void onUnanswered(final long correlationId)
+    {
+        onQuery(correlationId, QueryCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
+    }
+
+    /** A query has ended. */
+    void onQuery(
         final long correlationId,
         final QueryCode code,
         final int memberId,

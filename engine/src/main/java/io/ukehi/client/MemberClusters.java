@@ -1,16 +1,11 @@
 package io.ukehi.client;
 
-import io.ukehi.internal.Invariant;
 import io.ukehi.internal.client.ClientTransport;
-import java.util.Arrays;
-import java.util.SortedMap;
-import java.util.StringJoiner;
-import java.util.TreeMap;
+import io.ukehi.internal.client.Member;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 
 /**
- * Which cluster each member belongs to, by the identity in its latest answer.
+ * Checks that all members belong to one cluster, by the identity in their latest answers.
  * <p>
  * If one list of endpoints leads to two clusters, a client that follows the first leader may write to one and read from
  * the other. So the client asks all members before its first command. It waits for the answers of those that can be
@@ -25,82 +20,58 @@ final class MemberClusters
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientTransport transport;
-    private final IntPredicate asker;
+    private final Runnable onChange;
     private final long connectNs;
     private final long answerNs;
-    /** 0 for a member that has sent none. */
-    private long[] identities;
-    private boolean[] isHeard;
-    private boolean[] isAsked;
+    private String split;
     private boolean hasIdentity;
     private boolean isSettled;
-    private boolean isSplit;
     private boolean isWaiting;
     private long waitingSinceNs;
     private long retryNs;
 
-    /**
-     * @param asker sends a status request to a member, by its number; false if that is not possible now.
-     */
-    MemberClusters(final ClientContext ctx, final ClientTransport transport, final IntPredicate asker)
+    /** @param onChange called when the members begin or cease to belong to different clusters. */
+    MemberClusters(final ClientContext ctx, final ClientTransport transport, final Runnable onChange)
     {
         this.transport = transport;
-        this.asker = asker;
+        this.onChange = onChange;
         connectNs = ctx.keepAliveIntervalNs();
         answerNs = ctx.keepAliveTimeoutNs();
-        identities = new long[transport.memberCount()];
-        isHeard = new boolean[transport.memberCount()];
-        isAsked = new boolean[transport.memberCount()];
     }
 
-    /** There are more members than before, or others. */
-    void onMembers()
+    /** A member has sent the identity of its cluster. */
+    void onIdentity(final Member member, final long identity)
     {
-        final int memberCount = transport.memberCount();
-        identities = Arrays.copyOf(identities, memberCount);
-        isHeard = Arrays.copyOf(isHeard, memberCount);
-        isAsked = Arrays.copyOf(isAsked, memberCount);
-        isSplit = findSplit();
-    }
-
-    /** A member has sent the identity of its cluster; 0 if it has none, or is too old to send one. */
-    void onTold(final int member, final long identity)
-    {
-        isHeard[member] = true;
-        if (identity != identities[member])
+        member.hasSentIdentity = true;
+        if (identity != member.identity)
         {
-            identities[member] = identity;
+            member.identity = identity;
             hasIdentity |= 0 != identity;
-            isSplit = findSplit();
+            compare();
         }
     }
 
-    /** The identity that a member has sent last. */
-    long identityOf(final int member)
+    /** To be called when the members or their identities have changed. */
+    void compare()
     {
-        return identities[member];
-    }
-
-    private boolean findSplit()
-    {
-        long first = 0;
-        for (int i = 0; i < identities.length; i++)
+        final boolean wasSplit = isSplit();
+        split = transport.members.describeClusters();
+        if (isSplit() != wasSplit)
         {
-            // A removed member may belong to another cluster by now, which does no harm.
-            final long identity = transport.isExpected(i) ? identities[i] : 0;
-            if (0 != identity && 0 != first && identity != first)
-            {
-                return true;
-            }
-            first = 0 == first ? identity : first;
+            onChange.run();
         }
-        return false;
     }
 
-    /** Whether members belong to different clusters. Then the client sends no commands. */
+    /** Whether members belong to different clusters. Then the client follows no leader and sends no commands. */
     boolean isSplit()
     {
-        return isSplit;
+        return null != split;
+    }
+
+    /** Which endpoints belong to which cluster, for people; null if only one cluster is known. */
+    String split()
+    {
+        return split;
     }
 
     /** Whether all members that can be expected to answer have done so. */
@@ -113,7 +84,7 @@ final class MemberClusters
     /** Asks the members that have not sent their identity yet. */
     int doWork(final long nowNs)
     {
-        if (isSplit)
+        if (isSplit())
         {
             return askAgain(nowNs);
         }
@@ -126,17 +97,15 @@ final class MemberClusters
             isWaiting = true;
             waitingSinceNs = nowNs;
         }
-        final long waitedNs = nowNs - waitingSinceNs;
-        boolean isSomebodyMissing = false;
-        for (int i = 0; i < identities.length; i++)
+        isSettled = true;
+        for (final Member member : transport.members.all())
         {
-            if (!isHeard[i])
+            if (!member.hasSentIdentity)
             {
-                isAsked[i] = isAsked[i] || asker.test(i);
-                isSomebodyMissing |= waitedNs < (isAsked[i] ? answerNs : connectNs);
+                member.isAskedForIdentity = member.isAskedForIdentity || transport.requests.status(member);
+                isSettled &= nowNs - waitingSinceNs >= (member.isAskedForIdentity ? answerNs : connectNs);
             }
         }
-        isSettled = !isSomebodyMissing;
         return isSettled ? 1 : 0;
     }
 
@@ -147,32 +116,10 @@ final class MemberClusters
             return 0;
         }
         retryNs = nowNs + RETRY_NS;
-        for (int i = 0; i < identities.length; i++)
+        for (final Member member : transport.members.all())
         {
-            asker.test(i);
+            transport.requests.status(member);
         }
         return 1;
-    }
-
-    /** Which endpoints belong to which cluster, for people. Only while they belong to different ones. */
-    String describe()
-    {
-        Invariant.check(isSplit, "there are several clusters to tell of");
-        final SortedMap<Long, StringJoiner> clusters = new TreeMap<>(Long::compareUnsigned);
-        final StringJoiner unknown = new StringJoiner(", ", "; not known yet: ", "").setEmptyValue("");
-        for (int i = 0; i < identities.length; i++)
-        {
-            if (transport.isExpected(i))
-            {
-                final StringJoiner members = 0 == identities[i] ? unknown :
-                    clusters.computeIfAbsent(identities[i], ignored -> new StringJoiner(", "));
-                members.add(transport.member(i).endpoint().toString());
-            }
-        }
-        final StringJoiner text = new StringJoiner("; ", "the endpoints lead to " + clusters.size() + " clusters: ",
-            unknown + ". Data directories were swapped, or a second cluster has begun on the same addresses. The" +
-            " client sends nothing until all members belong to one cluster");
-        clusters.forEach((identity, members) -> text.add(String.format("%016x has %s", identity, members)));
-        return text.toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.codecs.client.StatusReplyDecoder;
 
 /**
  * The status of a member, as it reports it.
@@ -65,6 +66,18 @@ public record MemberStatus(
     {
         this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, 0);
+    }
+
+    static MemberStatus of(final StatusReplyDecoder reply)
+    {
+        final NodeRole role = reply.roleRaw() > NodeRole.DOUBTFUL.value() ? NodeRole.NULL_VAL : reply.role();
+        final MemberSnapshots snapshots = new MemberSnapshots(
+            reply.snapshotIndex(), reply.snapshotTakenBytes(), reply.snapshotSentPercent(),
+            reply.snapshotReceivedPercent(), reply.snapshotLoadedPercent());
+        return new MemberStatus(
+            reply.nodeId(), reply.leaderId(), role, reply.term(), reply.firstIndex(), reply.lastIndex(),
+            reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
+            reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity());
     }
 
     /** Whether it leads the cluster, as far as it knows. */

@@ -6,7 +6,8 @@ public enum Outcome
     /** Committed and applied; the listener gets the state machine's reply. */
     COMMITTED,
 
-    /** Never used: the client sends a rejected command again until it ends in another way. */
+    /** @deprecated No command ends so: the client sends a rejected command again until it ends in another way. */
+    @Deprecated
     REJECTED,
 
     /**

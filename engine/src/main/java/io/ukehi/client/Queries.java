@@ -4,14 +4,13 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.internal.client.ClientTransport;
-import io.ukehi.internal.client.LeaderFinder;
-import io.ukehi.internal.client.MemberConnection;
+import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.OutstandingQueries;
-import io.ukehi.internal.client.RequestEncoder;
-import java.util.Arrays;
+import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.internal.client.ResponseAdapter;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The open queries. They may go to any member that this client is connected to; another member could not answer. Owned
@@ -19,32 +18,33 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Queries
 {
-    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
-    private static final QueryCode[] CODES = codes();
+    private static final QueryCode[] CODES =
+        ResponseAdapter.byValue(QueryCode.values(), QueryCode::value, QueryCode.NULL_VAL);
 
-    private final ClientTransport transport;
-    private final RequestEncoder encoder;
+    private final Members members;
+    private final RequestPublisher requests;
     private final LeaderLink leader;
+    private final Listeners listeners;
     private final NanoClock clock;
     private final ClientStats stats;
     private final long timeoutNs;
     private final OutstandingQueries outstanding;
     private long lastCorrelationId;
-    private int nextMember;
+    private Member nextMember;
 
     Queries(
         final ClientContext ctx,
         final ClientTransport transport,
-        final RequestEncoder encoder,
-        final ClientStats stats,
         final LeaderLink leader,
-        final int firstMember)
+        final Listeners listeners,
+        final ClientStats stats)
     {
-        this.transport = transport;
-        this.encoder = encoder;
         this.leader = leader;
-        nextMember = firstMember;
+        this.listeners = listeners;
         this.stats = stats;
+        members = transport.members;
+        requests = transport.requests;
+        nextMember = transport.firstMember;
         clock = ctx.nanoClock();
         timeoutNs = ctx.messageTimeoutNs();
         outstanding = new OutstandingQueries(ctx.maxOutstanding());
@@ -59,82 +59,64 @@ final class Queries
         final int offset,
         final int length)
     {
-        if (Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency)
+        final boolean isForLeader = Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency;
+        if (isForLeader && !leader.isFound())
         {
-            return leader.isFound() ?
-                send(leader.member(), consistency, maxLagNs, buffer, offset, length) : leader.absence();
+            return leader.absence();
         }
-        final int member = UkehiClient.ANY_MEMBER == memberId ? anyMember() : transport.indexOf(memberId);
-        if (LeaderFinder.NONE == member)
-        {
-            throw new IllegalArgumentException("there is no member " + memberId);
-        }
-        final long result = send(member, consistency, maxLagNs, buffer, offset, length);
+        final Member member = isForLeader ? leader.member() : choose(memberId);
+        final long nowNs = clock.nanoTime();
+        final long refusal = refusalOf(member, length, nowNs);
+        final long result = refusal < 0 ?
+            refusal : requests.query(member, lastCorrelationId + 1, consistency, maxLagNs, buffer, offset, length);
         if (result < 0)
         {
-            nextMember = (member + 1) % transport.memberCount();
+            nextMember = isForLeader ? nextMember : members.after(member);
+            return result;
         }
-        return result;
+        outstanding.add(++lastCorrelationId, nowNs + timeoutNs);
+        return lastCorrelationId;
     }
 
-    /** A member that can be reached; the leader only if there is no other. */
-    private int anyMember()
+    /** The given member, or else one that can be reached: the leader only if there is no other. */
+    private Member choose(final int memberId)
     {
-        final int busy = leader.isFound() ? leader.member() : LeaderFinder.NONE;
-        for (int i = 0; i < transport.memberCount(); i++)
+        if (UkehiClient.ANY_MEMBER != memberId)
         {
-            final int member = (nextMember + i) % transport.memberCount();
-            if (member != busy && transport.member(member).isConnected())
+            final Member member = members.withId(memberId);
+            if (null == member)
+            {
+                throw new IllegalArgumentException("there is no member " + memberId);
+            }
+            return member;
+        }
+        Member member = nextMember;
+        for (int i = 0; i < members.count(); i++, member = members.after(member))
+        {
+            if (member != leader.member() && member.isConnected())
             {
                 return member;
             }
         }
-        return LeaderFinder.NONE == busy ? nextMember : busy;
+        return leader.isFound() ? leader.member() : nextMember;
     }
 
-    private long send(
-        final int member,
-        final Consistency consistency,
-        final long maxLagNs,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
+    /** Why a query cannot be sent to a member now; 0 if it can. */
+    private long refusalOf(final Member member, final int length, final long nowNs)
     {
         if (outstanding.isFull())
         {
             return UkehiClient.BACK_PRESSURED;
         }
-        final MemberConnection connection = transport.member(member);
-        final long nowNs = clock.nanoTime();
-        // The leader is always connected.
-        final boolean isLeader = leader.isFound() && member == leader.member();
-        if (!isLeader && !leader.isOpen(member, nowNs))
+        if (!leader.isOpen(member, nowNs) || 0 == member.maxMessageLength())
         {
             return UkehiClient.NOT_CONNECTED;
         }
-        final long correlationId = lastCorrelationId + 1;
-        final int messageLength = encoder.query(correlationId, consistency, maxLagNs, buffer, offset, length);
-        if (messageLength > connection.maxMessageLength())
-        {
-            return 0 == connection.maxMessageLength() ? UkehiClient.NOT_CONNECTED : UkehiClient.MESSAGE_TOO_LARGE;
-        }
-        final long result = connection.offer(encoder.buffer(), 0, messageLength);
-        if (result < 0)
-        {
-            return result;
-        }
-        lastCorrelationId = correlationId;
-        outstanding.add(correlationId, nowNs + timeoutNs);
-        return correlationId;
+        return length > member.maxMessageLength() - RequestPublisher.QUERY_OFFSET ? UkehiClient.MESSAGE_TOO_LARGE : 0;
     }
 
     /** A member has answered. */
-    void onReply(
-        final QueryReplyDecoder reply,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final QueryListener listener)
+    void onReply(final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
     {
         if (!outstanding.remove(reply.correlationId()))
         {
@@ -142,43 +124,39 @@ final class Queries
             return;
         }
         final QueryCode code = CODES[reply.codeRaw()];
-        listener.onQuery(reply.correlationId(), code, reply.nodeId(), reply.index(), buffer, offset, length);
-        final int from = transport.indexOf(reply.nodeId());
-        if (QueryCode.REJECTED_NOT_LEADER == code && leader.isFound() && from == leader.member())
+        listeners.onQuery(reply.correlationId(), code, reply.nodeId(), reply.index(), buffer, offset, length);
+        final Member from = members.withId(reply.nodeId());
+        if (QueryCode.REJECTED_NOT_LEADER == code && null != from && from == leader.member())
         {
-            leader.search(transport.indexOf(reply.leaderId()), clock.nanoTime());
+            leader.search(members.withId(reply.leaderId()), clock.nanoTime());
         }
         // A member that has applied nothing, as after the loss of its disk, does answer, but its answer is worth no
         // more than a refusal.
         final boolean isKnowing = QueryCode.ANSWERED == code && reply.index() > 0;
-        if (!isKnowing && QueryCode.NULL_VAL != code && LeaderFinder.NONE != from)
+        if (!isKnowing && QueryCode.NULL_VAL != code && null != from)
         {
-            nextMember = (from + 1) % transport.memberCount();
+            nextMember = members.after(from);
         }
     }
 
     /** Ends queries that have expired. */
-    int doWork(final long nowNs, final QueryListener listener)
+    int doWork(final long nowNs)
     {
         int workCount = 0;
-        long expired;
-        while (OutstandingQueries.NONE != (expired = outstanding.removeExpired(nowNs)))
+        for (long id; OutstandingQueries.NONE != (id = outstanding.removeExpired(nowNs)); workCount++)
         {
-            listener.onQuery(expired, QueryCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
-            workCount++;
+            listeners.onUnanswered(id);
         }
         return workCount;
     }
 
-    /** Ends all of them: the client is closed. */
-    int abandon(final QueryListener listener)
+    /** Ends all of them, because their answers cannot come any more. */
+    int abandon()
     {
         int workCount = 0;
-        long correlationId;
-        while (OutstandingQueries.NONE != (correlationId = outstanding.removeOldest()))
+        for (long id; OutstandingQueries.NONE != (id = outstanding.removeOldest()); workCount++)
         {
-            listener.onQuery(correlationId, QueryCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
-            workCount++;
+            listeners.onUnanswered(id);
         }
         return workCount;
     }
@@ -187,17 +165,6 @@ final class Queries
     void forget(final long correlationId)
     {
         outstanding.remove(correlationId);
-        nextMember = (nextMember + 1) % transport.memberCount();
-    }
-
-    private static QueryCode[] codes()
-    {
-        final QueryCode[] codes = new QueryCode[256];
-        Arrays.fill(codes, QueryCode.NULL_VAL);
-        for (final QueryCode code : QueryCode.values())
-        {
-            codes[code.value()] = code;
-        }
-        return codes;
+        nextMember = members.after(nextMember);
     }
 }

@@ -15,7 +15,7 @@ public interface ReplyListener
      *
      * @param correlationId as returned by {@link UkehiClient#offer}.
      * @param outcome       how it ended.
-     * @param code          why it was rejected; {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED},
+     * @param code          {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED},
      *                      {@link ReplyCode#NULL_VAL} with {@link Outcome#UNKNOWN}.
      * @param index         log index of the command, greater than 0 if it was committed; otherwise 0.
      * @param token         fencing token of the command if it was committed; otherwise 0.

@@ -5,10 +5,11 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
+import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandWindow;
-import io.ukehi.internal.client.LeaderFinder;
-import io.ukehi.internal.client.RequestEncoder;
-import java.util.Arrays;
+import io.ukehi.internal.client.Members;
+import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.internal.client.ResponseAdapter;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -18,7 +19,8 @@ import org.agrona.concurrent.NanoClock;
  */
 final class Session
 {
-    private static final ReplyCode[] CODES = codes();
+    private static final ReplyCode[] CODES =
+        ResponseAdapter.byValue(ReplyCode.values(), ReplyCode::value, ReplyCode.NULL_VAL);
     private static final long NONE = 0;
     private static final int MAX_WINDOW_LENGTH = 32 * 1024 * 1024;
     /** After so long without any reply, the client sends all unanswered commands again. */
@@ -27,7 +29,9 @@ final class Session
     private static final long TIMEOUT_DEFAULT_NS = 10_000_000_000L;
 
     private final NanoClock clock;
-    private final RequestEncoder encoder;
+    private final Members members;
+    private final RequestPublisher requests;
+    private final Listeners listeners;
     private final LeaderLink leader;
     private final ClientStats stats;
     private final CommandWindow window;
@@ -69,9 +73,15 @@ final class Session
     private long baseId;
 
     Session(
-        final ClientContext ctx, final RequestEncoder encoder, final LeaderLink leader, final ClientStats stats)
+        final ClientContext ctx,
+        final ClientTransport transport,
+        final LeaderLink leader,
+        final Listeners listeners,
+        final ClientStats stats)
     {
-        this.encoder = encoder;
+        members = transport.members;
+        requests = transport.requests;
+        this.listeners = listeners;
         this.leader = leader;
         this.stats = stats;
         clock = ctx.nanoClock();
@@ -173,12 +183,6 @@ final class Session
         return window.size();
     }
 
-    /** Whether a command has not ended. */
-    boolean contains(final long correlationId)
-    {
-        return window.contains(correlationId - baseId);
-    }
-
     /**
      * Whether the client must give up its session: the oldest command has exceeded the message timeout, or the cluster
      * has replaced the session. Late replies to commands of the old one may still come, so the next session needs
@@ -223,7 +227,7 @@ final class Session
 
     private int longestMessage()
     {
-        return leader.connection().maxPayloadLength() - RequestEncoder.COMMANDS_OFFSET;
+        return leader.member().maxPayloadLength() - RequestPublisher.COMMANDS_OFFSET;
     }
 
     private boolean isHeldUp()
@@ -258,16 +262,13 @@ final class Session
     {
         final long first = window.due();
         final int length = window.take(first, longestMessage());
-        final int offset = window.offset(first);
-        final int headLength = encoder.commands(window.buffer(), offset, length);
-        final long result = leader.connection().offer(
-            encoder.buffer(), 0, headLength, window.buffer(), offset, length);
+        final long result = requests.commands(leader.member(), window.buffer(), window.offset(first), length);
         if (result <= 0)
         {
             window.backTo(first);
             if (Publication.NOT_CONNECTED == result)
             {
-                leader.search(LeaderFinder.NONE, nowNs);
+                leader.search(null, nowNs);
             }
             return 0;
         }
@@ -291,7 +292,7 @@ final class Session
                 return 0;
             }
             openDueNs = nowNs + backoffMaxNs;
-            leader.connection().offer(encoder.buffer(), 0, encoder.openSession());
+            requests.openSession(leader.member());
             return 1;
         }
         if (hasProgressed || 0 == window.size())
@@ -368,8 +369,7 @@ final class Session
         final int aeronSessionId,
         final DirectBuffer buffer,
         final int offset,
-        final int length,
-        final Listeners listeners)
+        final int length)
     {
         final long sequence = reply.sequence();
         final ReplyCode code = CODES[reply.codeRaw()];
@@ -415,8 +415,8 @@ final class Session
         isStorageFull |= ReplyCode.REJECTED_STORAGE == code;
         switch (code)
         {
-            case REJECTED_NOT_LEADER -> leader.search(leader.indexOf(leaderId), nowNs);
-            case REJECTED_RECOVERING -> leader.search(LeaderFinder.NONE, nowNs);
+            case REJECTED_NOT_LEADER -> leader.search(members.withId(leaderId), nowNs);
+            case REJECTED_RECOVERING -> leader.search(null, nowNs);
             case REJECTED_NO_SESSION -> leader.search(leader.member(), nowNs);
             default -> sendAgainLater(nowNs);
         }
@@ -433,7 +433,7 @@ final class Session
     }
 
     /** The session has ended. Ends all unanswered commands as unknown; returns their number. */
-    int lose(final Listeners listeners)
+    int lose()
     {
         id = NONE;
         isInDoubt = false;
@@ -454,16 +454,5 @@ final class Session
         gatheredLength = 0;
         sentTo = 1;
         return ended;
-    }
-
-    private static ReplyCode[] codes()
-    {
-        final ReplyCode[] codes = new ReplyCode[256];
-        Arrays.fill(codes, ReplyCode.NULL_VAL);
-        for (final ReplyCode code : ReplyCode.values())
-        {
-            codes[code.value()] = code;
-        }
-        return codes;
     }
 }

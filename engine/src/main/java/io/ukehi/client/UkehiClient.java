@@ -1,12 +1,16 @@
 package io.ukehi.client;
 
 import io.aeron.Publication;
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
+import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -32,9 +36,10 @@ import org.agrona.concurrent.IdleStrategy;
  * did not hear from the client for the session timeout, or the client got no reply within the message timeout. The
  * client then opens a new session.
  * <p>
- * In the steady state, {@link #offer} and {@link #poll} allocate nothing.
+ * A call that waits polls the client itself. Unless it takes a listener for other commands, no command of
+ * {@link #offer} may be outstanding. In the steady state, {@link #offer} and {@link #poll} allocate nothing.
  */
-public final class UkehiClient extends RequestingClient implements AutoCloseable
+public final class UkehiClient implements AutoCloseable
 {
     /**
      * No member has answered, or the leader has not yet opened a session: poll and try again. The command was not sent.
@@ -84,21 +89,25 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
         CLOSED
     }
 
+    private final ClientCore core;
+    private final WaitingCalls calls;
+    private final OperatorCalls operator;
+    private final long messageTimeoutNs;
+
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
     {
-        super(core(ctx.conclude(), isSessionWanted), ctx);
-    }
-
-    private static ClientCore core(final ClientContext ctx, final boolean isSessionWanted)
-    {
+        ctx.conclude();
         try
         {
-            return new ClientCore(ctx, isSessionWanted);
+            core = new ClientCore(ctx, isSessionWanted);
         }
         catch (final RuntimeException ex)
         {
             throw new UkehiClientException("no media driver to talk to: " + ex.getMessage(), ex);
         }
+        calls = new WaitingCalls(core, ctx);
+        operator = new OperatorCalls(core, ctx, calls);
+        messageTimeoutNs = ctx.messageTimeoutNs();
     }
 
     /**
@@ -117,7 +126,7 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
         final UkehiClient client = open(ctx);
         try
         {
-            client.awaitConnected(ctx.connectTimeoutNs());
+            client.calls.awaitConnected();
             return client;
         }
         catch (final RuntimeException ex)
@@ -200,7 +209,7 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
      */
     public int poll(final ReplyListener replyListener)
     {
-        return core.poll(replyListener);
+        return poll(replyListener, null);
     }
 
     /**
@@ -211,7 +220,9 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
      */
     public int poll(final ReplyListener replyListener, final QueryListener queryListener)
     {
-        return core.poll(replyListener, queryListener);
+        final int workCount = core.poll(replyListener, queryListener);
+        core.listeners.rethrow();
+        return workCount;
     }
 
     /**
@@ -242,6 +253,170 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     }
 
     /**
+     * Sends a command and waits for its reply. It waits for a leader for up to the message timeout, and for the reply
+     * for as long again.
+     * <p>
+     * No commands of {@link #offer} may be outstanding, because no listener would be called for them. For
+     * that case there is {@link #request(DirectBuffer, int, int, MutableDirectBuffer, ReplyListener)}.
+     *
+     * @param buffer holds the command.
+     * @param offset of the command.
+     * @param length in bytes.
+     * @param reply  gets the state machine's reply at 0; expandable, or long enough for it.
+     * @return length of the reply in bytes.
+     * @throws CommandRejectedException if the cluster refused the command. It was not applied.
+     * @throws ClientTimeoutException   if there was no leader. The command was not applied.
+     * @throws OutcomeUnknownException  if the command was sent but no answer came in time, or the thread was
+     *                                  interrupted.
+     * @throws TwoClustersException     if the members belong to different clusters. The command was not applied.
+     * @throws UkehiClientException     if the client is closed, or the reply is too long for its buffer.
+     */
+    public int request(
+        final DirectBuffer buffer, final int offset, final int length, final MutableDirectBuffer reply)
+    {
+        return request(buffer, offset, length, reply, null);
+    }
+
+    /**
+     * As {@link #request(DirectBuffer, int, int, MutableDirectBuffer)}, but other commands may be outstanding.
+     *
+     * @param others called for other commands that end meanwhile.
+     */
+    public int request(
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener others)
+    {
+        return calls.request(buffer, offset, length, reply, others);
+    }
+
+    /**
+     * Asks the leader and waits. The answer includes everything that was committed before the call. For that a majority
+     * confirms the leader, or the leader uses its lease if {@code isByLease} and the cluster allows it.
+     *
+     * @param isByLease whether a lease may replace the confirmation: see {@link Consistency#LEASE}.
+     * @param buffer    holds the query.
+     * @param offset    of the query.
+     * @param length    in bytes.
+     * @param reply     gets the answer at 0; expandable, or long enough for it.
+     * @return length of the answer in bytes.
+     * @throws QueryRejectedException if the members refused the query until the timeout. It has changed nothing.
+     * @throws ClientTimeoutException if no member answered within the message timeout.
+     * @throws UkehiClientException   if the client is closed, or the answer is too long for its buffer.
+     */
+    public int readLinearizable(
+        final boolean isByLease,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        final Consistency consistency = isByLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
+        return read(consistency, 0, ANY_MEMBER, buffer, offset, length, reply);
+    }
+
+    /**
+     * Asks any member, with the same guarantee as {@link #readLinearizable}. The member asks the leader for its commit
+     * index, and waits until it has applied the log up to there.
+     *
+     * @param memberId whom to ask; {@link #ANY_MEMBER} for one after another.
+     */
+    public int readFollower(
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(Consistency.FOLLOWER, 0, memberId, buffer, offset, length, reply);
+    }
+
+    /**
+     * Asks any member. The answer includes at least everything that was committed longer ago than {@code maxLagNs}. A
+     * member answers at once if it knows that its state is new enough. Otherwise it asks the leader, and refuses if it
+     * gets no answer.
+     *
+     * @param maxLagNs in nanoseconds; {@link Long#MAX_VALUE} for a state of any age, which needs no leader.
+     * @param memberId whom to ask; {@link #ANY_MEMBER} for one after another.
+     */
+    public int readStale(
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(Consistency.STALE, maxLagNs, memberId, buffer, offset, length, reply);
+    }
+
+    /** Any of the reads above, by its consistency. No commands of {@link #offer} may be outstanding. */
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, null);
+    }
+
+    /**
+     * As {@link #read(Consistency, long, int, DirectBuffer, int, int, MutableDirectBuffer)}, but commands may be
+     * outstanding.
+     *
+     * @param others called for commands that end meanwhile.
+     */
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener others)
+    {
+        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, messageTimeoutNs);
+    }
+
+    /**
+     * As {@link #read(Consistency, long, int, DirectBuffer, int, int, MutableDirectBuffer, ReplyListener)}, with its
+     * own timeout.
+     *
+     * @param timeoutNs how long to wait for an answer, in nanoseconds.
+     */
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener others,
+        final long timeoutNs)
+    {
+        return calls.read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, timeoutNs);
+    }
+
+    /** After a blocking read: the last log entry in the state that answered. */
+    public long readIndex()
+    {
+        return calls.readIndex;
+    }
+
+    /** After a blocking read: the member that answered. */
+    public int readMemberId()
+    {
+        return calls.readMemberId;
+    }
+
+    /**
      * Receives the messages that the state machine sends to this client's session, from the first one on: each once and
      * in order, also if the leader changes. If the session is lost, those of the next one follow, whose numbers begin
      * with 1 again.
@@ -266,7 +441,7 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     public PushSubscription subscribe(final long topic, final long fromNumber, final PushListener listener)
     {
         checkFrom(fromNumber);
-        return core.pushes.toTopic(false, topic, fromNumber, 0, new byte[0], listener);
+        return subscribe(topic, new Position(0, 0, fromNumber), listener);
     }
 
     /** Receives the messages of a topic from the {@link PushSubscription#position()} of an earlier subscription on. */
@@ -318,13 +493,131 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     }
 
     /**
+     * Gets the status of one member. This needs no leader.
+     *
+     * @param memberId  one of the endpoints.
+     * @param timeoutNs how long to wait, in nanoseconds.
+     * @return the member's status.
+     * @throws IllegalArgumentException if there is no such member.
+     * @throws ClientTimeoutException   if it does not answer in time.
+     */
+    public MemberStatus status(final int memberId, final long timeoutNs)
+    {
+        return operator.status(memberId, timeoutNs);
+    }
+
+    /**
+     * Gets the status of all members at the same time.
+     *
+     * @param timeoutNs how long to wait for all of them together, in nanoseconds.
+     * @return the status of the members that answered in time.
+     */
+    public ClusterStatus clusterStatus(final long timeoutNs)
+    {
+        return operator.clusterStatus(timeoutNs);
+    }
+
+    /**
+     * Asks the leader to hand leadership to another member, and waits until that one leads.
+     *
+     * @param targetId  a voter.
+     * @param timeoutNs how long to wait, in nanoseconds.
+     * @return the last answer: {@link AdminCode#STARTED} only if the target leads now.
+     * @throws ClientTimeoutException if no member answered, or the target does not lead in time. The transfer was given
+     *                                up.
+     */
+    public AdminCode transferLeadership(final int targetId, final long timeoutNs)
+    {
+        return operator.transferLeadership(targetId, timeoutNs);
+    }
+
+    /**
+     * Asks the leader to give up leadership, and waits for a leader in a higher term.
+     *
+     * @param timeoutNs how long to wait, in nanoseconds.
+     * @return the answer.
+     * @throws ClientTimeoutException if no member answered, or there is no leader in time.
+     */
+    public AdminCode stepDown(final long timeoutNs)
+    {
+        return operator.stepDown(timeoutNs);
+    }
+
+    /**
+     * Asks a member to take a snapshot soon.
+     *
+     * @param memberId  whom to ask.
+     * @param timeoutNs how long to wait for its answer, in nanoseconds.
+     * @return {@link AdminCode#STARTED} if it will.
+     * @throws ClientTimeoutException if it does not answer.
+     */
+    public AdminCode takeSnapshot(final int memberId, final long timeoutNs)
+    {
+        return operator.ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs).code();
+    }
+
+    /**
+     * Makes a node a voter, or changes a voter's address, and waits until that is committed. A new node runs with
+     * {@code ukehi.joining}, and first catches up as a learner. You may repeat the request while the change is under
+     * way or complete.
+     *
+     * @param member    {@code ID=HOST:PEERPORT:CLIENTPORT}.
+     * @param timeoutNs how long to wait, in nanoseconds.
+     * @return {@link AdminCode#DONE}, or the reason for a refusal: IN_PROGRESS (another change is), WOULD_LOSE_QUORUM,
+     *         NOT_CAUGHT_UP, INVALID.
+     * @throws ClientTimeoutException if no answer came in time. The change may be under way.
+     */
+    public AdminAnswer addMember(final String member, final long timeoutNs)
+    {
+        return operator.askLeader(AdminOperation.ADD_MEMBER, 0, member, timeoutNs);
+    }
+
+    /** Makes a node a learner, which gets the log but does not vote. It may be a voter now. */
+    public AdminAnswer addLearner(final String member, final long timeoutNs)
+    {
+        return operator.askLeader(AdminOperation.ADD_LEARNER, 0, member, timeoutNs);
+    }
+
+    /** Makes a learner a voter when it has caught up. */
+    public AdminAnswer promote(final int memberId, final long timeoutNs)
+    {
+        return operator.askLeader(AdminOperation.PROMOTE_MEMBER, memberId, "", timeoutNs);
+    }
+
+    /**
+     * Removes a member, which may be the leader. Returns {@link AdminCode#NO_SUCH_MEMBER} if there is none with this
+     * id.
+     */
+    public AdminAnswer removeMember(final int memberId, final long timeoutNs)
+    {
+        return operator.askLeader(AdminOperation.REMOVE_MEMBER, memberId, "", timeoutNs);
+    }
+
+    /** Replaces a member by a node, in one change, when the node has caught up. */
+    public AdminAnswer replaceMember(final int memberId, final String member, final long timeoutNs)
+    {
+        return operator.askLeader(AdminOperation.REPLACE_MEMBER, memberId, member, timeoutNs);
+    }
+
+    /**
+     * The members, as the leader reports them.
+     *
+     * @param timeoutNs how long to wait, in nanoseconds.
+     * @throws ClientTimeoutException if no leader answers.
+     */
+    public List<ClusterMember> members(final long timeoutNs)
+    {
+        return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", timeoutNs).text());
+    }
+
+    /**
      * For a program that polls in a loop: the way in which the calls that wait do so. Without work, the thread sleeps
      * until the client's own media driver has received something, for 5 ms at most. With another driver, or a strategy
      * in the settings, it is that of {@link ClientContext#idleStrategy()}.
      */
     public IdleStrategy idleStrategy()
     {
-        return idleStrategy;
+        return core.idleStrategy;
     }
 
     /** Id of the leader to which the client is connected, or -1. */
@@ -336,12 +629,12 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     /** Highest term that a member has sent; 0 if none has. */
     public long term()
     {
-        return core.term();
+        return core.leader.term();
     }
 
     public State state()
     {
-        return core.state();
+        return core.isClosed() ? State.CLOSED : core.isConnected() ? State.CONNECTED : State.CONNECTING;
     }
 
     /** The session in the cluster, greater than 0 and greater than all before; 0 while there is none. */
@@ -368,13 +661,13 @@ public final class UkehiClient extends RequestingClient implements AutoCloseable
     /** Longest command in bytes that the leader accepts. Without a leader it is the value of the last one. */
     public int maxCommandLength()
     {
-        return core.maxCommandLength();
+        return core.maxCommandLength;
     }
 
     /** The client's counts. */
     public ClientStats stats()
     {
-        return core.stats();
+        return core.stats;
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
  * The client of a cluster. {@link io.ukehi.client.UkehiClient} finds the leader, sends commands and reports the outcome
- * of each. Of the engine it uses only the codecs of the messages.
+ * of each.
  */
 package io.ukehi.client;

@@ -102,7 +102,7 @@ public final class LogSubscriber implements AutoCloseable
         {
             throw new IllegalStateException("a listener does not poll");
         }
-        if (isClosed || link.isClosed())
+        if (isClosed || link.transport.isClosed())
         {
             throw new UkehiClientException("the subscriber is closed");
         }
@@ -134,7 +134,7 @@ public final class LogSubscriber implements AutoCloseable
      */
     public boolean poll(final LogListener to, final long timeoutNs)
     {
-        final IdleStrategy idleStrategy = link.idleStrategy();
+        final IdleStrategy idleStrategy = link.transport.idleStrategy();
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long before = receiver.deliveredCount();
         try
@@ -179,7 +179,7 @@ public final class LogSubscriber implements AutoCloseable
     /** What each member has answered last, a line for each, for people. */
     public String describeMembers()
     {
-        return link.describe();
+        return link.transport.members.describe(member -> member.remark);
     }
 
     /** Idempotent. If a listener calls this, nothing more is delivered, and it takes effect at the end of the poll. */

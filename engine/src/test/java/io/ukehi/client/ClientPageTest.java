@@ -44,7 +44,7 @@ class ClientPageTest
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
         SettingRows.check("client.md", ClientContext.ALL, List.of(ClientContext.ENDPOINTS_PROP_NAME),
-            ClusterSettings.class, ClientContext.class);
+            ClientContext.class, ClientContext.class);
     }
 
     @Test

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.client.RequestEncoder;
+import io.ukehi.internal.client.RequestPublisher;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -321,7 +321,7 @@ class UkehiClientTest extends FakeClusterTest
     void shouldRefuseWhatDoesNotFitTheTermBufferWhateverTheLeaderTakes()
     {
         final UkehiClient client = cluster.connect(cluster.context().termLength(64 * 1024));
-        assertEquals(8 * 1024 - RequestEncoder.COMMAND_OVERHEAD, client.maxCommandLength());
+        assertEquals(8 * 1024 - RequestPublisher.COMMAND_OVERHEAD, client.maxCommandLength());
         final UnsafeBuffer large = new UnsafeBuffer(new byte[16 * 1024]);
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE, client.offer(large, 0, client.maxCommandLength() + 1));
         assertTrue(client.offer(large, 0, client.maxCommandLength()) > 0);

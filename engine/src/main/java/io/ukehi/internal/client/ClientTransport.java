@@ -2,10 +2,8 @@ package io.ukehi.internal.client;
 
 import io.aeron.Aeron;
 import io.aeron.FragmentAssembler;
-import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
-import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -19,9 +17,6 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  */
 public final class ClientTransport implements AutoCloseable
 {
-    /** No image has gone. */
-    static final Integer NO_IMAGE = null;
-
     private static final int MAX_LOST_IMAGES = 64;
 
     /** On IPC, nodes use the streams below this one. */
@@ -30,12 +25,15 @@ public final class ClientTransport implements AutoCloseable
     /** Interval between checks of the driver while no node is heard. */
     private static final long DRIVER_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final LinkSettings ctx;
-    private final AeronLink link;
+    public final Members members;
+    /** Clients begin with different members, so that they do not flood one of them. */
+    public final Member firstMember;
+    public final RequestPublisher requests;
+    final AeronLink link;
+    final int responseStreamId;
+    private final ResponseHandler handler;
     private final ResponseAdapter adapter;
-    private final int streamId;
-    private final KnownMembers known;
-    private MemberConnection[] members;
+    private final int termLength;
     private final int fragmentLimit;
     // Aeron's thread adds to it. If it is full, only the memory of an unfinished message is lost.
     private final ManyToOneConcurrentArrayQueue<Integer> lostImages =
@@ -44,23 +42,31 @@ public final class ClientTransport implements AutoCloseable
     private Subscription subscription;
     private AgentInvoker conductorInvoker;
     private final ResponseAddress responseAddress;
-    /** The response channel for each member, once it is known. */
-    private String[] responseChannels;
     private long driverCheckNs;
     private boolean isLost;
 
     /** @throws RuntimeException if there is no media driver. */
-    public ClientTransport(final LinkSettings ctx, final ResponseAdapter adapter, final long nowNs)
+    public ClientTransport(
+        final LinkSettings ctx,
+        final long clusterId,
+        final int groupId,
+        final LinkCounts dropped,
+        final ResponseHandler handler,
+        final long nowNs)
     {
-        this.ctx = ctx;
-        this.adapter = adapter;
+        this.handler = handler;
+        termLength = ctx.termLength();
         fragmentLimit = ctx.fragmentLimit();
         driverCheckNs = nowNs;
-        streamId = ctx.responseStreamId() > 0 ?
-            ctx.responseStreamId() : ThreadLocalRandom.current().nextInt(DRAWN_STREAM_ID_MIN, Integer.MAX_VALUE);
-        known = new KnownMembers(ctx.members(), ctx.streamGroup());
+        final ThreadLocalRandom random = ThreadLocalRandom.current();
+        responseStreamId = ctx.responseStreamId() > 0 ?
+            ctx.responseStreamId() : random.nextInt(DRAWN_STREAM_ID_MIN, Integer.MAX_VALUE);
         responseAddress = ResponseAddress.of(ctx.responseChannel(), ctx.members());
-        members = new MemberConnection[known.count()];
+        members = new Members(ctx.members(), ctx.streamGroup(), nowNs);
+        firstMember = members.all()[random.nextInt(members.count())];
+        requests = new RequestPublisher(this, clusterId, groupId);
+        adapter = new ResponseAdapter(clusterId, groupId, 0, dropped, handler);
+        drawClientId();
         link = new AeronLink(ctx);
         try
         {
@@ -73,43 +79,25 @@ public final class ClientTransport implements AutoCloseable
         }
     }
 
+    /** Gives the client another name at the nodes. Later messages to the old one are dropped. */
+    public void drawClientId()
+    {
+        final long clientId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        requests.clientId(clientId);
+        adapter.clientId(clientId);
+    }
+
     private void open(final long nowNs)
     {
-        final Aeron aeron = link.aeron();
-        responseChannels = new String[members.length];
-        subscription = aeron.addSubscription(responseAddress.listenChannel(), streamId, null, this::onUnavailableImage);
-        conductorInvoker = aeron.conductorAgentInvoker();
+        subscription = link.aeron().addSubscription(
+            responseAddress.listenChannel(), responseStreamId, null, image -> lostImages.offer(image.sessionId()));
+        conductorInvoker = link.aeron().conductorAgentInvoker();
         assembler = new FragmentAssembler(adapter);
         lostImages.clear();
-        for (int i = 0; i < members.length; i++)
+        for (final Member member : members.all())
         {
-            members[i] = new MemberConnection(link, known.endpoint(i), ctx.termLength(), nowNs);
+            member.reopen(nowNs);
         }
-    }
-
-    /**
-     * A node has sent the list of members. Opens connections to new members and to new addresses. Known members stay.
-     *
-     * @return whether there are more than before.
-     */
-    public boolean onMembers(final long index, final String endpoints, final long nowNs)
-    {
-        final int before = members.length;
-        final int[] changed = known.onTold(index, endpoints);
-        members = Arrays.copyOf(members, known.count());
-        responseChannels = Arrays.copyOf(responseChannels, known.count());
-        for (final int i : changed)
-        {
-            responseChannels[i] = null;
-            CloseHelper.quietClose(members[i]);
-            members[i] = new MemberConnection(link, known.endpoint(i), ctx.termLength(), nowNs);
-        }
-        return members.length > before;
-    }
-
-    private void onUnavailableImage(final Image image)
-    {
-        lostImages.offer(image.sessionId());
     }
 
     /** For the calls that wait. */
@@ -124,18 +112,9 @@ public final class ClientTransport implements AutoCloseable
         return link.isClosed();
     }
 
-    /**
-     * Checks the media driver and reconnects to it.
-     *
-     * @param isSilent whether nothing is heard from any node.
-     * @return whether it has just reconnected: the nodes must learn the new response channel.
-     */
-    public boolean renew(final boolean isSilent, final long nowNs)
+    /** Checks the media driver. Returns whether it has just connected to a new one. */
+    private boolean renew(final long nowNs)
     {
-        if (!isSilent || nowNs - driverCheckNs < 0)
-        {
-            return false;
-        }
         driverCheckNs = nowNs + DRIVER_CHECK_NS;
         if (!isLost && !link.isLost(true))
         {
@@ -158,9 +137,8 @@ public final class ClientTransport implements AutoCloseable
         catch (final AeronException ignore)
         {
             // The driver has stopped again already: the next check notices it.
-            return false;
         }
-        return true;
+        return !isLost;
     }
 
     /** Sends what was written, if the media driver has no thread. */
@@ -172,7 +150,7 @@ public final class ClientTransport implements AutoCloseable
         }
     }
 
-    /** Polls for messages; they reach the adapter. */
+    /** Polls for messages; they reach the handler. */
     public int poll()
     {
         if (isLost)
@@ -188,88 +166,53 @@ public final class ClientTransport implements AutoCloseable
         return work + fragments;
     }
 
-    /** Goes on with publications that are not there yet. */
-    public int doWork(final long nowNs)
+    /**
+     * Replaces a lost media driver, goes on with publications that are not there yet, and reports lost images.
+     *
+     * @param isSilent whether nothing is heard from any node: only then does this method check the driver.
+     */
+    public int doWork(final boolean isSilent, final long nowNs)
     {
-        int work = 0;
-        for (int i = 0; i < members.length && !isLost; i++)
+        if (isSilent && nowNs - driverCheckNs >= 0 && renew(nowNs))
         {
-            work += members[i].doWork(nowNs);
+            handler.onNewDriver(nowNs);
+        }
+        int work = 0;
+        for (final Member member : members.all())
+        {
+            work += isLost ? 0 : member.doWork(link, termLength, nowNs);
         }
         if (work > 0)
         {
             link.onWork();
         }
+        for (Integer image = lostImages.poll(); null != image; image = lostImages.poll())
+        {
+            assembler.freeSessionBuffer(image);
+            handler.onClose(image);
+        }
         return work;
     }
 
-    /** Session id of an image that has gone, or {@link #NO_IMAGE}. */
-    public Integer pollLostImage()
+    /** The channel for a member to answer on; null while it is not connected, or the driver has not bound a port. */
+    public String responseChannel(final Member member)
     {
-        if (lostImages.isEmpty())
+        // Only the name of a connected member is known to resolve.
+        if (!member.isConnected())
         {
-            return NO_IMAGE;
+            return null;
         }
-        final Integer aeronSessionId = lostImages.poll();
-        if (null != aeronSessionId)
-        {
-            assembler.freeSessionBuffer(aeronSessionId);
-        }
-        return aeronSessionId;
-    }
-
-    /** As {@link KnownMembers#isExpected}. */
-    public boolean isExpected(final int index)
-    {
-        return known.isExpected(index);
-    }
-
-    public int memberCount()
-    {
-        return members.length;
-    }
-
-    public MemberConnection member(final int index)
-    {
-        return members[index];
-    }
-
-    /** Index of the member with an id, or {@link LeaderFinder#NONE}. */
-    public int indexOf(final int memberId)
-    {
-        for (int i = 0; i < members.length; i++)
-        {
-            if (members[i].memberId() == memberId)
-            {
-                return i;
-            }
-        }
-        return LeaderFinder.NONE;
-    }
-
-    public int responseStreamId()
-    {
-        return streamId;
-    }
-
-    /** The channel for a member to answer on, its port resolved, or null while the driver has not bound it. */
-    public String responseChannel(final int index)
-    {
-        if (null == responseChannels[index] && !isLost)
+        if (null == member.responseChannel)
         {
             final String resolved = subscription.tryResolveChannelEndpointPort();
-            if (null != resolved)
-            {
-                responseChannels[index] = responseAddress.channelFor(members[index].endpoint(), resolved);
-            }
+            member.responseChannel = null == resolved ? null : responseAddress.channelFor(member.endpoint, resolved);
         }
-        return responseChannels[index];
+        return member.responseChannel;
     }
 
     private void closeParts()
     {
-        Arrays.fill(responseChannels, null);
-        CloseHelper.quietCloseAll(members);
+        CloseHelper.quietCloseAll(members.all());
         CloseHelper.quietClose(subscription);
     }
 

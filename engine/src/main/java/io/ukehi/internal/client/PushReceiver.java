@@ -155,8 +155,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         final StreamDataDecoder data, final DirectBuffer buffer, final int offset, final int length, final long now)
     {
         nowNs = now;
-        receiver.onStreamData(data.subscriptionId(), data.sentBefore(), data.position(), data.remaining(),
-            data.code(), buffer, offset, length, now);
+        receiver.onStreamData(data, buffer, offset, length, now);
         if (receiver.isOpen() && 0 == sinceIndex)
         {
             next = receiver.position();
@@ -241,7 +240,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         final long missed = next;
         next = position;
         subscribe(nowNs);
-        tellMissed(missed, position - 1);
+        tell(() -> listener.onMissed(missed, position - 1));
     }
 
     /** The leader knows with which message the subscription begins, or from which index on it has all of them. */
@@ -259,28 +258,21 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         subscribe(nowNs);
         if (isAnyMissing)
         {
-            tellMissed(0, position - 1);
-        }
-    }
-
-    private void tellMissed(final long from, final long to)
-    {
-        try
-        {
-            listener.onMissed(from, to);
-        }
-        catch (final Throwable ex)
-        {
-            failures.accept(ex);
+            tell(() -> listener.onMissed(0, position - 1));
         }
     }
 
     private void tellOtherHistory()
     {
         close();
+        tell(() -> listener.onOtherHistory(source.getLong(2 * Integer.BYTES, LITTLE_ENDIAN), position()));
+    }
+
+    private void tell(final Runnable call)
+    {
         try
         {
-            listener.onOtherHistory(source.getLong(2 * Integer.BYTES, LITTLE_ENDIAN), position());
+            call.run();
         }
         catch (final Throwable ex)
         {

@@ -45,19 +45,6 @@ public final class PushSubscriptions
         return ofSession;
     }
 
-    /** Receives the messages of a topic from a plain index of the log on, or from a plain number. */
-    public PushSubscription toTopic(
-        final boolean isSince,
-        final long topic,
-        final long from,
-        final int filterOffset,
-        final byte[] filter,
-        final PushListener listener)
-    {
-        return toTopic(
-            topic, isSince ? Position.ofIndex(from) : new Position(0, 0, from), filterOffset, filter, listener);
-    }
-
     /** Receives the messages of a topic; see {@link PushReceiver}. */
     public PushSubscription toTopic(
         final long topic, final Position from, final int filterOffset, final byte[] filter, final PushListener listener)
@@ -96,10 +83,6 @@ public final class PushSubscriptions
      */
     public int doWork(final long connects, final long sessionId, final long nowNs)
     {
-        if (receivers.isEmpty())
-        {
-            return 0;
-        }
         int workCount = 0;
         for (int i = receivers.size() - 1; i >= 0; i--)
         {

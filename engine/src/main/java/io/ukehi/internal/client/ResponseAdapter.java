@@ -19,6 +19,8 @@ import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.Envelope;
+import java.util.Arrays;
+import java.util.function.ToIntFunction;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -65,6 +67,18 @@ public final class ResponseAdapter implements FragmentHandler
         this.handler = handler;
     }
 
+    /** The constants of a code by the value of its byte. Values of later versions give {@code unknown}. */
+    public static <E> E[] byValue(final E[] codes, final ToIntFunction<E> valueOf, final E unknown)
+    {
+        final E[] table = Arrays.copyOf(codes, 256);
+        Arrays.fill(table, unknown);
+        for (final E code : codes)
+        {
+            table[valueOf.applyAsInt(code)] = code;
+        }
+        return table;
+    }
+
     /** Sets the id to which messages must be addressed. */
     public void clientId(final long newClientId)
     {
@@ -95,72 +109,59 @@ public final class ResponseAdapter implements FragmentHandler
         }
         else
         {
-            dispatch(buffer, offset, length, envelope.blockLength(), aeronHeader.sessionId());
+            dispatch(buffer, offset + HEADER_LENGTH, offset + length, aeronHeader.sessionId());
         }
     }
 
-    private void dispatch(
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int blockLength,
-        final int aeronSessionId)
+    private void dispatch(final DirectBuffer buffer, final int blockOffset, final int end, final int image)
     {
-        final int blockOffset = offset + HEADER_LENGTH;
+        final int blockLength = envelope.blockLength();
         final int version = envelope.version();
+        final int rest = blockOffset + blockLength;
         switch (envelope.templateId())
         {
             case ReplyDecoder.TEMPLATE_ID ->
-            {
-                reply.wrap(buffer, blockOffset, blockLength, version);
-                onReplies(reply.leaderId(), aeronSessionId, buffer, blockOffset + blockLength, offset + length);
-            }
+                onReplies(reply.wrap(buffer, blockOffset, blockLength, version).leaderId(), image, buffer, rest, end);
             case QueryReplyDecoder.TEMPLATE_ID ->
             {
-                final int dataOffset = blockOffset + blockLength;
-                queryReply.wrap(buffer, blockOffset, blockLength, version);
-                handler.onQueryReply(queryReply, aeronSessionId, buffer, dataOffset, offset + length - dataOffset);
+                handler.onHeard(image);
+                handler.onQueryReply(
+                    queryReply.wrap(buffer, blockOffset, blockLength, version), buffer, rest, end - rest);
             }
-            case StreamDataDecoder.TEMPLATE_ID ->
-            {
-                final int dataOffset = blockOffset + blockLength;
-                streamData.wrap(buffer, blockOffset, blockLength, version);
-                handler.onStreamData(streamData, aeronSessionId, buffer, dataOffset, offset + length - dataOffset);
-            }
+            case StreamDataDecoder.TEMPLATE_ID -> handler.onStreamData(
+                streamData.wrap(buffer, blockOffset, blockLength, version), image, buffer, rest, end - rest);
             case AdminReplyDecoder.TEMPLATE_ID ->
             {
-                if (isText(buffer, blockOffset + blockLength, offset + length))
+                if (isText(buffer, rest, end))
                 {
                     handler.onAdminReply(adminReply.wrap(buffer, blockOffset, blockLength, version));
                 }
             }
             case MembersDecoder.TEMPLATE_ID ->
             {
-                if (isText(buffer, blockOffset + blockLength, offset + length))
+                if (isText(buffer, rest, end))
                 {
                     handler.onMembers(members.wrap(buffer, blockOffset, blockLength, version));
                 }
             }
             case ConnectReplyDecoder.TEMPLATE_ID ->
-                handler.onConnectReply(
-                    connectReply.wrap(buffer, blockOffset, blockLength, version), aeronSessionId);
+                handler.onConnectReply(connectReply.wrap(buffer, blockOffset, blockLength, version), image);
             case RedirectDecoder.TEMPLATE_ID ->
-                handler.onRedirect(redirect.wrap(buffer, blockOffset, blockLength, version), aeronSessionId);
+                handler.onRedirect(redirect.wrap(buffer, blockOffset, blockLength, version), image);
             case SessionOpenedDecoder.TEMPLATE_ID ->
-                handler.onSessionOpened(
-                    sessionOpened.wrap(buffer, blockOffset, blockLength, version), aeronSessionId);
-            case KeepAliveDecoder.TEMPLATE_ID -> handler.onKeepAlive(aeronSessionId);
-            case CloseDecoder.TEMPLATE_ID -> handler.onClose(aeronSessionId);
+                handler.onSessionOpened(sessionOpened.wrap(buffer, blockOffset, blockLength, version), image);
+            case KeepAliveDecoder.TEMPLATE_ID -> handler.onHeard(image);
+            case CloseDecoder.TEMPLATE_ID -> handler.onClose(image);
             default -> handler.onStatusReply(statusReply.wrap(buffer, blockOffset, blockLength, version));
         }
     }
 
     /** Delivers one reply after another. Stops if a listener's action has given the client another id. */
     private void onReplies(
-        final int leaderId, final int aeronSessionId, final DirectBuffer buffer, final int from, final int to)
+        final int leaderId, final int image, final DirectBuffer buffer, final int from, final int to)
     {
         final long addressee = clientId;
-        handler.onReplies(aeronSessionId);
+        handler.onHeard(image);
         int at = from;
         while (to - at >= ReplyRecordDecoder.BLOCK_LENGTH && addressee == clientId)
         {
@@ -171,7 +172,7 @@ public final class ResponseAdapter implements FragmentHandler
             {
                 break;
             }
-            handler.onReply(record, leaderId, aeronSessionId, buffer, dataOffset, length);
+            handler.onReply(record, leaderId, image, buffer, dataOffset, length);
             at = dataOffset + BitUtil.align(length, Long.BYTES);
         }
         if (addressee == clientId && (at != to || at == from))

@@ -1,8 +1,8 @@
 package io.ukehi.internal.client;
 
 import io.ukehi.codecs.client.AdminReplyDecoder;
-import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
@@ -11,56 +11,61 @@ import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import org.agrona.DirectBuffer;
 
-/** Handles the messages of nodes that {@link ResponseAdapter} has checked. */
+/**
+ * Handles the messages of nodes that {@link ResponseAdapter} has checked. A decoder is valid during the call. The image
+ * is the Aeron session by which a message came. A subscriber of the log ignores those that have a default.
+ */
 public interface ResponseHandler
 {
-    /**
-     * A node has answered a Connect.
-     *
-     * @param reply          valid during the call, as all of these are.
-     * @param aeronSessionId of the image by which it came.
-     */
-    void onConnectReply(ConnectReplyDecoder reply, int aeronSessionId);
+    void onConnectReply(ConnectReplyDecoder reply, int image);
 
-    /** A message with replies has come; {@link #onReply} is called for each. */
-    default void onReplies(final int aeronSessionId)
+    /** Leadership has moved. */
+    void onRedirect(RedirectDecoder redirect, int image);
+
+    /** A member has sent a part of a stream; the source's bytes lie in {@code buffer}. */
+    void onStreamData(StreamDataDecoder data, int image, DirectBuffer buffer, int offset, int length);
+
+    /** A node has closed the connection, or its image has gone. */
+    void onClose(int image);
+
+    /** The media driver was replaced, so the nodes must learn the new response channel. */
+    void onNewDriver(long nowNs);
+
+    /** A sign of life: a KeepAlive, or a message with replies or an answer, whose own calls follow. */
+    default void onHeard(final int image)
     {
     }
 
     /** A command has ended; the state machine's reply lies in {@code buffer}. The leader is the one known then. */
-    void onReply(
-        ReplyRecordDecoder reply, int leaderId, int aeronSessionId, DirectBuffer buffer, int offset, int length);
-
-    /** A query has ended; the state machine's answer lies in {@code buffer}. */
-    void onQueryReply(QueryReplyDecoder reply, int aeronSessionId, DirectBuffer buffer, int offset, int length);
-
-    /** A member has sent a part of a stream; the source's bytes lie in {@code buffer}. */
-    default void onStreamData(
-        final StreamDataDecoder data,
-        final int aeronSessionId,
+    default void onReply(
+        final ReplyRecordDecoder reply,
+        final int leaderId,
+        final int image,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
     }
 
-    /** A member has answered an operator's request. */
-    void onAdminReply(AdminReplyDecoder reply);
+    /** A query has ended; the state machine's answer lies in {@code buffer}. */
+    default void onQueryReply(
+        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
+    {
+    }
 
-    void onMembers(MembersDecoder members);
+    default void onAdminReply(final AdminReplyDecoder reply)
+    {
+    }
 
-    /** Leadership has moved. */
-    void onRedirect(RedirectDecoder redirect, int aeronSessionId);
+    default void onMembers(final MembersDecoder members)
+    {
+    }
 
-    /** The leader has answered the request for a session. */
-    void onSessionOpened(SessionOpenedDecoder opened, int aeronSessionId);
+    default void onSessionOpened(final SessionOpenedDecoder opened, final int image)
+    {
+    }
 
-    /** A node has sent a KeepAlive. */
-    void onKeepAlive(int aeronSessionId);
-
-    /** A node has ended the session. */
-    void onClose(int aeronSessionId);
-
-    /** A node has sent its status. */
-    void onStatusReply(StatusReplyDecoder reply);
+    default void onStatusReply(final StatusReplyDecoder reply)
+    {
+    }
 }

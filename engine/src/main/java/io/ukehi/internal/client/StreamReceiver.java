@@ -2,6 +2,7 @@ package io.ukehi.internal.client;
 
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.codecs.client.StreamDataDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -189,6 +190,15 @@ public final class StreamReceiver
         isAsked = true;
         askedNs = nowNs;
         return 1;
+    }
+
+    /** A member has sent a StreamData. A code of a later version counts as a refusal. */
+    public void onStreamData(
+        final StreamDataDecoder data, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
+    {
+        final StreamCode code = data.codeRaw() <= StreamCode.UNKNOWN.value() ? data.code() : StreamCode.UNSUPPORTED;
+        onStreamData(data.subscriptionId(), data.sentBefore(), data.position(), data.remaining(), code, buffer, offset,
+            length, nowNs);
     }
 
     /** A member has sent a StreamData with these fields. Ignores what belongs to no present subscription. */

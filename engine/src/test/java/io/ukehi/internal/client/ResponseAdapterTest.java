@@ -15,6 +15,7 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
+import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.aeron.MessageSeal;
 import java.nio.ByteOrder;
 import java.util.Random;
@@ -231,11 +232,7 @@ class ResponseAdapterTest implements ResponseHandler
 
     @Override
     public void onQueryReply(
-        final QueryReplyDecoder reply,
-        final int aeronSessionId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
+        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
     {
         others++;
     }
@@ -253,7 +250,14 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Override
-    public void onKeepAlive(final int aeronSessionId)
+    public void onNewDriver(final long nowNs)
+    {
+        others++;
+    }
+
+    @Override
+    public void onStreamData(
+        final StreamDataDecoder stream, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
         others++;
     }

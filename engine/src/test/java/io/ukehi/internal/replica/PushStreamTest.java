@@ -147,7 +147,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @Test
     void shouldGoOnAtTheNextLeaderWithoutLossOrRepetition()
     {
-        final PushSubscription subscription = client.toTopic(false, TOPIC, 1, 0, new byte[0], listener);
+        final PushSubscription subscription = client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0], listener);
         final SplittableRandom random = new SplittableRandom(5);
         final List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 300; i++)
@@ -176,7 +176,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     void shouldBeginWithTheNextMessageOfATopicWhenAsked()
     {
         send("a");
-        final PushSubscription subscription = client.toTopic(false, TOPIC, 0, 0, new byte[0], listener);
+        final PushSubscription subscription = client.toTopic(TOPIC, new Position(0, 0, 0), 0, new byte[0], listener);
         exchange();
         exchange();
         assertEquals(2, subscription.nextNumber());
@@ -188,7 +188,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @Test
     void shouldTellWhatASlowClientHasMissed()
     {
-        client.toTopic(false, TOPIC, 1, 0, new byte[0], listener);
+        client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0], listener);
         send("first");
         exchangeAll();
         for (int i = 2; i <= 50; i++)
@@ -212,7 +212,8 @@ class PushStreamTest extends PushHarness implements StreamSink
         {
             send("m".repeat(200));
         }
-        client.toTopic(false, TOPIC, 1, 0, new byte[0], (number, index, buffer, offset, length) -> heard.add("m"));
+        client.toTopic(
+            TOPIC, new Position(0, 0, 1), 0, new byte[0], (number, index, buffer, offset, length) -> heard.add("m"));
         exchangeAll();
         assertEquals(1, failures.size());
         assertEquals(1, ((MessagesMissedException)failures.getFirst()).fromNumber());
@@ -226,12 +227,12 @@ class PushStreamTest extends PushHarness implements StreamSink
         final long index = replica.appliedIndex();
         send("b2");
         send("a3");
-        client.toTopic(true, TOPIC, index, 0, "a".getBytes(), listener);
+        client.toTopic(TOPIC, Position.ofIndex(index), 0, "a".getBytes(), listener);
         exchangeAll();
         assertEquals(List.of("1a1", "3a3"), heard);
         heard.clear();
-        client.toTopic(true, TOPIC, index + 1, 0, "a".getBytes(), listener);
-        client.toTopic(true, TOPIC, 1, 1, "2".getBytes(), listener);
+        client.toTopic(TOPIC, Position.ofIndex(index + 1), 0, "a".getBytes(), listener);
+        client.toTopic(TOPIC, Position.ofIndex(1), 1, "2".getBytes(), listener);
         exchangeAll();
         assertEquals(List.of("missed 0..0", "3a3", "2b2"), heard.stream().sorted((a, b) -> b.compareTo(a)).toList());
     }
@@ -250,7 +251,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @Test
     void shouldSayThatTheLeaderDoesNotAnswer()
     {
-        final PushSubscription subscription = client.toTopic(false, TOPIC, 1, 0, new byte[0], listener);
+        final PushSubscription subscription = client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0], listener);
         for (int i = 0; i < 30; i++)
         {
             clientNowNs += SECOND / 4;
@@ -308,7 +309,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @ValueSource(booleans = {false, true})
     void shouldGoOnAfterManyInterruptions(final boolean hasOtherLed)
     {
-        client.toTopic(false, TOPIC, 1, 0, new byte[0], listener);
+        client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0], listener);
         final Streams first = streams;
         for (int i = 0; i < 2 * Streams.CLIENT_LIMIT; i++)
         {
@@ -345,7 +346,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @Test
     void shouldSendNothingOlderWhenTheMemberHasNotYetAppliedTheWantedIndex()
     {
-        client.toTopic(true, TOPIC, replica.appliedIndex() + 3, 0, new byte[0], listener);
+        client.toTopic(TOPIC, Position.ofIndex(replica.appliedIndex() + 3), 0, new byte[0], listener);
         exchangeAll();
         List.of("a", "b", "c").forEach(this::send);
         exchangeAll();
@@ -356,7 +357,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     void shouldDeliverTheOtherMessagesWhateverAListenerThrows()
     {
         publish("a", "b", "c");
-        client.toTopic(false, TOPIC, 1, 0, new byte[0],
+        client.toTopic(TOPIC, new Position(0, 0, 1), 0, new byte[0],
             (number, index, buffer, offset, length) -> LangUtil.rethrowUnchecked(new Throwable("at " + number)));
         exchangeAll();
         assertEquals(List.of("at 1", "at 2", "at 3"), failures.stream().map(Throwable::getMessage).toList());
@@ -371,7 +372,7 @@ class PushStreamTest extends PushHarness implements StreamSink
         final long entry = replica.appliedIndex();
         final List<Position> positions = new ArrayList<>();
         final PushSubscription[] first = new PushSubscription[1];
-        first[0] = client.toTopic(true, TOPIC, entry, 0, new byte[0],
+        first[0] = client.toTopic(TOPIC, Position.ofIndex(entry), 0, new byte[0],
             (number, index, buffer, offset, length) -> positions.add(first[0].position()));
         exchangeAll();
         assertEquals(List.of(entry, entry, entry + 1), positions.stream().map(Position::index).toList());
@@ -384,13 +385,14 @@ class PushStreamTest extends PushHarness implements StreamSink
     void shouldPassTheMessagesThatTheFilterLeavesOut()
     {
         send("quiet");
-        final PushSubscription quiet = client.toTopic(true, TOPIC, replica.appliedIndex(), 0, "q".getBytes(), listener);
+        final PushSubscription quiet = client.toTopic(
+            TOPIC, Position.ofIndex(replica.appliedIndex()), 0, "q".getBytes(), listener);
         for (int i = 0; i < 20; i++)
         {
             send("m".repeat(200));
             exchangeAll();
         }
-        client.toTopic(true, TOPIC, quiet.position().index(), 0, "q".getBytes(), listener);
+        client.toTopic(TOPIC, Position.ofIndex(quiet.position().index()), 0, "q".getBytes(), listener);
         client.toTopic(TOPIC, quiet.position(), 0, "q".getBytes(), listener);
         exchangeAll();
         assertEquals(List.of("1quiet"), heard);

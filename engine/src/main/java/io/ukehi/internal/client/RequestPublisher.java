@@ -19,14 +19,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Encodes the client's messages, each complete with its checksum, at the beginning of {@link #buffer()}. The next
- * message overwrites it. Commands follow as a second part, which lies in the {@link CommandWindow}.
+ * Encodes the client's messages, each complete with its checksum, and sends them to members. A method returns false, or
+ * a negative code of {@link Member#offer}, if its message cannot be sent now.
  * <p>
  * It copies the bytes of a query instead of passing them to Aeron as a second part: the checksum then covers memory
  * that the caller cannot change, and the copy costs less than the send. The buffer grows to the longest query. Owned by
  * the thread that uses the client.
  */
-public final class RequestEncoder
+public final class RequestPublisher
 {
     /** Where the first command's record begins in a message of commands. */
     public static final int COMMANDS_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + CommandEncoder.BLOCK_LENGTH;
@@ -34,6 +34,10 @@ public final class RequestEncoder
     /** Length of a message with one command, without the command. */
     public static final int COMMAND_OVERHEAD = COMMANDS_OFFSET + CommandRecordEncoder.BLOCK_LENGTH + Long.BYTES;
 
+    /** Where the bytes of a query begin in its message. */
+    public static final int QUERY_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + QueryEncoder.BLOCK_LENGTH;
+
+    private final ClientTransport transport;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final CommandEncoder command = new CommandEncoder();
@@ -46,52 +50,31 @@ public final class RequestEncoder
     private final OpenSessionEncoder openSession = new OpenSessionEncoder();
     private final CloseEncoder close = new CloseEncoder();
     private final MessageSeal seal = new MessageSeal();
+    private long lastStatusId;
 
-    public RequestEncoder(final long clusterId, final int groupId, final long clientId)
+    RequestPublisher(final ClientTransport transport, final long clusterId, final int groupId)
     {
+        this.transport = transport;
         // Every message has these fields at the same place, so they stay in the buffer.
-        keepAlive.wrap(buffer, MessageHeaderEncoder.ENCODED_LENGTH)
-            .groupId(groupId)
-            .clusterId(clusterId)
-            .clientId(clientId);
+        keepAlive.wrap(buffer, MessageHeaderEncoder.ENCODED_LENGTH).groupId(groupId).clusterId(clusterId);
     }
 
-    /** Sets the sender's session id. */
-    public void clientId(final long clientId)
+    void clientId(final long clientId)
     {
         keepAlive.clientId(clientId);
     }
 
-    public DirectBuffer buffer()
-    {
-        return buffer;
-    }
-
-    /**
-     * Begins a message of commands, which follow as its second part.
-     *
-     * @param records of {@link CommandWindow}.
-     * @return length of the first part; all other methods return that of the whole message.
-     */
-    public int commands(final DirectBuffer records, final int offset, final int length)
+    /** @param records of {@link CommandWindow}, which are the second part of the message. */
+    public long commands(final Member to, final DirectBuffer records, final int offset, final int length)
     {
         command.wrapAndApplyHeader(buffer, 0, header);
         seal.seal(buffer, 0, COMMANDS_OFFSET, records, offset, length);
-        return COMMANDS_OFFSET;
+        return ring(to.offer(buffer, COMMANDS_OFFSET, records, offset, length));
     }
 
-    public int admin(
-        final long correlationId, final AdminOperation operation, final int targetId, final String member)
-    {
-        admin.wrapAndApplyHeader(buffer, 0, header)
-            .correlationId(correlationId)
-            .targetId(targetId)
-            .operation(operation)
-            .member(member);
-        return seal(admin.limit());
-    }
-
-    public int query(
+    /** @param length at most that of the member's longest message, less {@link #QUERY_OFFSET}. */
+    public long query(
+        final Member to,
         final long correlationId,
         final Consistency consistency,
         final long maxLagNs,
@@ -99,80 +82,112 @@ public final class RequestEncoder
         final int offset,
         final int length)
     {
-        final int bytesOffset = MessageHeaderEncoder.ENCODED_LENGTH + QueryEncoder.BLOCK_LENGTH;
-        buffer.checkLimit(bytesOffset + length);
         query.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .maxLagNs(maxLagNs)
             .consistency(consistency);
-        buffer.putBytes(bytesOffset, bytes, offset, length);
-        return seal(bytesOffset + length);
+        buffer.putBytes(QUERY_OFFSET, bytes, offset, length);
+        return send(to, QUERY_OFFSET + length);
     }
 
     /** The parameters are the fields of a Subscribe, and bytes for the source. */
-    public int subscribe(
+    public boolean subscribe(
+        final Member to,
         final long subscriptionId,
         final SourceKind source,
         final long position,
         final long credit,
-        final DirectBuffer bytes,
-        final int offset,
-        final int length)
+        final DirectBuffer bytes)
     {
-        final int bytesOffset = MessageHeaderEncoder.ENCODED_LENGTH + SubscribeEncoder.BLOCK_LENGTH;
-        buffer.checkLimit(bytesOffset + length);
         subscribe.wrapAndApplyHeader(buffer, 0, header)
             .subscriptionId(subscriptionId)
             .position(position)
             .credit(credit)
             .source(source);
-        buffer.putBytes(bytesOffset, bytes, offset, length);
-        return seal(bytesOffset + length);
+        buffer.putBytes(subscribe.limit(), bytes, 0, bytes.capacity());
+        return send(to, subscribe.limit() + bytes.capacity()) > 0;
+    }
+
+    public boolean admin(
+        final Member to,
+        final long correlationId,
+        final AdminOperation operation,
+        final int targetId,
+        final String subject)
+    {
+        admin.wrapAndApplyHeader(buffer, 0, header)
+            .correlationId(correlationId)
+            .targetId(targetId)
+            .operation(operation)
+            .member(subject);
+        return send(to, admin.limit()) > 0;
     }
 
     /** @param endpointCount members in the client's settings; 0 to send no number. */
-    public int connect(
-        final long correlationId, final int responseStreamId, final String responseChannel, final int endpointCount)
+    public boolean connect(final Member to, final long correlationId, final int endpointCount)
     {
+        final String channel = transport.responseChannel(to);
+        if (null == channel)
+        {
+            return false;
+        }
+        to.wasAsked = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
-            .responseStreamId(responseStreamId)
+            .responseStreamId(transport.responseStreamId)
             .endpointCount(endpointCount)
-            .responseChannel(responseChannel);
-        return seal(connect.limit());
+            .responseChannel(channel);
+        return send(to, connect.limit()) > 0;
     }
 
-    public int statusRequest(final long correlationId, final int responseStreamId, final String responseChannel)
+    public boolean status(final Member to)
     {
+        final String channel = transport.responseChannel(to);
+        if (null == channel)
+        {
+            return false;
+        }
         statusRequest.wrapAndApplyHeader(buffer, 0, header)
-            .correlationId(correlationId)
-            .responseStreamId(responseStreamId)
-            .responseChannel(responseChannel);
-        return seal(statusRequest.limit());
+            .correlationId(++lastStatusId)
+            .responseStreamId(transport.responseStreamId)
+            .responseChannel(channel);
+        return send(to, statusRequest.limit()) > 0;
     }
 
-    public int openSession()
+    /** Correlation id of the latest request for a status. */
+    public long lastStatusId()
     {
-        openSession.wrapAndApplyHeader(buffer, 0, header);
-        return seal(openSession.limit());
+        return lastStatusId;
     }
 
-    public int keepAlive()
+    public void openSession(final Member to)
     {
-        keepAlive.wrapAndApplyHeader(buffer, 0, header);
-        return seal(keepAlive.limit());
+        send(to, openSession.wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
-    public int close()
+    public boolean keepAlive(final Member to)
     {
-        close.wrapAndApplyHeader(buffer, 0, header);
-        return seal(close.limit());
+        return send(to, keepAlive.wrapAndApplyHeader(buffer, 0, header).limit()) > 0;
     }
 
-    /** Completes a message; returns its length. */
-    private int seal(final int length)
+    public void close(final Member to)
+    {
+        send(to, close.wrapAndApplyHeader(buffer, 0, header).limit());
+    }
+
+    private long send(final Member to, final int length)
     {
         seal.seal(buffer, 0, length);
-        return length;
+        return ring(to.offer(buffer, length, buffer, 0, 0));
+    }
+
+    /** Wakes the media driver if a message was written. */
+    private long ring(final long result)
+    {
+        if (result > 0)
+        {
+            transport.link.onWork();
+        }
+        return result;
     }
 }

@@ -1,0 +1,167 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.Settings;
+import io.ukehi.internal.client.Member;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The exceptions of calls that fail. Their messages tell people what each member has said, and the remedy. */
+final class Explanations
+{
+    private Explanations()
+    {
+    }
+
+    static String within(final long timeoutNs)
+    {
+        return " within " + timeoutNs / 1_000_000 + " ms";
+    }
+
+    static UkehiClientException notConnected(final ClientCore core, final ClientContext ctx)
+    {
+        final boolean isLed = Arrays.stream(core.members.all()).anyMatch(member -> ConnectCode.OK == member.answer);
+        return new ClientTimeoutException((isLed ? "no session in" : "no leader of") + " cluster " + ctx.clusterId() +
+            ", group " + ctx.groupId() + within(ctx.connectTimeoutNs()) + ":" + absence(core));
+    }
+
+    static UkehiClientException notTaken(final ClientCore core, final ClientContext ctx)
+    {
+        return new ClientTimeoutException(
+            "no leader took the command" + within(ctx.messageTimeoutNs()) + ":" + absence(core));
+    }
+
+    static UkehiClientException tooLarge(final ClientCore core, final int length)
+    {
+        return new CommandRejectedException(
+            ReplyCode.REJECTED_TOO_LARGE, "a command of " + length + " bytes is longer than " + core.maxCommandLength);
+    }
+
+    static UkehiClientException unknown(
+        final ClientCore core, final ClientContext ctx, final long correlationId, final long waitedNs)
+    {
+        final String what = waitedNs < ctx.messageTimeoutNs() ?
+            "the client's session ended before the reply came" : "no reply" + within(ctx.messageTimeoutNs());
+        return new OutcomeUnknownException(correlationId, !core.session.isStorageFull() ? what :
+            what + ": the leader's storage takes no writes: make room on its disk (REJECTED_STORAGE)");
+    }
+
+    /** @param refusal the last one; {@link QueryCode#NULL_VAL} for none. */
+    static UkehiClientException notAnswered(final ClientCore core, final QueryCode refusal, final long timeoutNs)
+    {
+        return QueryCode.NULL_VAL == refusal ?
+            new ClientTimeoutException("no answer to the query" + within(timeoutNs) + ":" + members(core)) :
+            new QueryRejectedException(refusal, "not answered" + within(timeoutNs) + ": " + explain(refusal));
+    }
+
+    /** Throws if no other member could answer the query either, now or later. */
+    static void checkFinal(final QueryCode code)
+    {
+        if (QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code)
+        {
+            throw new QueryRejectedException(code, "the query is refused: " + explain(code));
+        }
+    }
+
+    private static String explain(final QueryCode code)
+    {
+        return switch (code)
+        {
+            case REJECTED_NOT_LEADER, REJECTED_NO_LEADER -> "no leader was confirmed by a majority of the members";
+            case REJECTED_BACK_PRESSURED -> "too many queries are waiting at the member";
+            case REJECTED_TOO_LARGE -> "it is longer than the limit for queries";
+            case REJECTED_RECOVERING -> "the member is still replaying its log";
+            case REJECTED_TOO_STALE -> "the member cannot confirm that its state is recent enough";
+            case REJECTED_UNSUPPORTED -> "the cluster's state machine answers no queries";
+            case REJECTED_STATES_DIFFER -> "members have different states, and no majority has the same one: see " +
+                "their error logs";
+            default -> "the member refused it";
+        } + " (" + code + ")";
+    }
+
+    private static String absence(final ClientCore core)
+    {
+        return !core.session.isRefused() ? members(core) : " the leader has no room for another session: " +
+            "close clients, or raise ukehi.session.limit or the members' heap";
+    }
+
+    /** What is known of each member, one line each. */
+    static String members(final ClientCore core)
+    {
+        return core.members.describe(member -> state(core, member)) + remedy(core.members.all());
+    }
+
+    private static String state(final ClientCore core, final Member member)
+    {
+        if (!member.isConnected())
+        {
+            return "not connected: " + member.disconnectedReason();
+        }
+        if (null != member.answer)
+        {
+            return explain(member.answer);
+        }
+        final String channel = member.wasAsked ? core.transport.responseChannel(member) : null;
+        return null == channel ? "connected, not asked" : silence(channel);
+    }
+
+    /** A member that receives our messages but is not heard may be answering to a wrong address. */
+    private static String silence(final String responseChannel)
+    {
+        return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
+            ": if the member runs, a firewall or an address translation is in the way. " +
+            ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
+            Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
+            ") takes the HOST:PORT at which members reach this client";
+    }
+
+    private static String explain(final ConnectCode code)
+    {
+        return switch (code)
+        {
+            case OK -> "leads, but could not act in time: it needs a majority of the members";
+            case REDIRECT -> "runs, but does not lead";
+            case RECOVERING -> "runs, but still makes its state from its log";
+            case SESSION_LIMIT -> "has as many clients as it may (ukehi.session.limit)";
+            case NOT_BEGUN -> "runs, but belongs to no cluster yet";
+            default -> "answered " + code;
+        };
+    }
+
+    /** What an operator can do if members wait for others before they begin a cluster; empty if none does. */
+    private static String remedy(final Member[] members)
+    {
+        final List<Integer> waiting = new ArrayList<>();
+        final List<Integer> silent = new ArrayList<>();
+        for (final Member member : members)
+        {
+            if (!member.isConnected() || null == member.answer)
+            {
+                silent.add(member.id);
+            }
+            else if (ConnectCode.NOT_BEGUN == member.answer)
+            {
+                waiting.add(member.id);
+            }
+        }
+        if (waiting.isEmpty())
+        {
+            return "";
+        }
+        final String waits = "\nNo cluster has begun on " + people(waiting) + ", started with a list of fewer " +
+            "members than this client names. ";
+        return waits + (silent.isEmpty() ? "Give all of them the same ukehi.members" :
+            "Start " + people(silent) + ", which may hold the cluster's data and did not answer") +
+            ", or name only the members that are to be a cluster of their own.";
+    }
+
+    private static String people(final List<Integer> ids)
+    {
+        return (1 == ids.size() ? "member " : "members ") +
+            ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,177 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.internal.client.Member;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.NanoClock;
+
+/** The calls of {@link UkehiClient} that ask members for their status or for an operation, and wait for the answer. */
+final class OperatorCalls
+{
+    private static final String WHEN = "while an operation was waited for";
+
+    private final ClientCore core;
+    private final ClientContext ctx;
+    private final WaitingCalls calls;
+    private final NanoClock clock;
+
+    OperatorCalls(final ClientCore core, final ClientContext ctx, final WaitingCalls calls)
+    {
+        this.core = core;
+        this.ctx = ctx;
+        this.calls = calls;
+        clock = ctx.nanoClock();
+    }
+
+    private Member member(final int id)
+    {
+        final Member member = core.members.withId(id);
+        if (null == member)
+        {
+            throw new IllegalArgumentException("member " + id + " is none of " + ctx.endpoints());
+        }
+        return member;
+    }
+
+    MemberStatus status(final int memberId, final long timeoutNs)
+    {
+        askStatus(timeoutNs, member(memberId));
+        if (!core.statuses.containsKey(memberId))
+        {
+            throw new ClientTimeoutException("member " + memberId + " did not answer" + Explanations.within(timeoutNs));
+        }
+        return core.statuses.get(memberId);
+    }
+
+    ClusterStatus clusterStatus(final long timeoutNs)
+    {
+        askStatus(timeoutNs, core.members.all());
+        final List<MemberStatus> answered = new ArrayList<>();
+        final List<Integer> silent = new ArrayList<>();
+        for (final Member member : core.members.all())
+        {
+            if (core.statuses.containsKey(member.id))
+            {
+                answered.add(core.statuses.get(member.id));
+            }
+            else
+            {
+                silent.add(member.id);
+            }
+        }
+        return new ClusterStatus(answered, silent);
+    }
+
+    /** Asks members at the same time: each as soon as it is connected, and again while it is silent. */
+    private void askStatus(final long timeoutNs, final Member... members)
+    {
+        calls.expect(null, null);
+        core.forgetStatuses();
+        final long[] dueNs = new long[members.length];
+        Arrays.fill(dueNs, clock.nanoTime());
+        final BooleanSupplier haveAllAnswered = () ->
+        {
+            core.checkOpen();
+            boolean isComplete = true;
+            for (int i = 0; i < members.length; i++)
+            {
+                final boolean isSilent = !core.statuses.containsKey(members[i].id);
+                if (isSilent && clock.nanoTime() - dueNs[i] >= 0 && core.requests.status(members[i]))
+                {
+                    dueNs[i] = clock.nanoTime() + ctx.keepAliveTimeoutNs();
+                }
+                isComplete &= !isSilent;
+            }
+            return isComplete;
+        };
+        if (!calls.await(haveAllAnswered, timeoutNs))
+        {
+            WaitingCalls.checkInterrupt("while asking for a member's status");
+        }
+    }
+
+    AdminCode transferLeadership(final int targetId, final long timeoutNs)
+    {
+        if (core.leaderId() == targetId)
+        {
+            return AdminCode.STARTED;
+        }
+        final AdminCode code = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs).code();
+        if (AdminCode.STARTED == code && !await(() -> core.leaderId() == targetId, timeoutNs))
+        {
+            throw new ClientTimeoutException("member " + targetId + " does not lead; the leader is " + core.leaderId());
+        }
+        return code;
+    }
+
+    AdminCode stepDown(final long timeoutNs)
+    {
+        final long before = core.leader.term();
+        final AdminCode code = askLeader(AdminOperation.STEP_DOWN, 0, "", timeoutNs).code();
+        if (AdminCode.STARTED == code && !await(() -> core.leaderId() > 0 && core.leader.term() > before, timeoutNs))
+        {
+            throw new ClientTimeoutException("the leader has stepped down, and no other member leads yet");
+        }
+        return code;
+    }
+
+    AdminAnswer askLeader(
+        final AdminOperation operation, final int targetId, final String subject, final long timeoutNs)
+    {
+        return ask(UkehiClient.ANY_MEMBER, operation, targetId, subject, timeoutNs);
+    }
+
+    /** Asks the leader or a given member, again and again until it answers or the timeout has passed. */
+    AdminAnswer ask(
+        final int memberId,
+        final AdminOperation operation,
+        final int targetId,
+        final String subject,
+        final long timeoutNs)
+    {
+        calls.expect(null, null);
+        final boolean isForLeader = UkehiClient.ANY_MEMBER == memberId;
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
+        final BooleanSupplier isSent = () ->
+        {
+            final int id = isForLeader ? core.leaderId() : memberId;
+            return id > 0 && core.askAdmin(member(id), operation, targetId, subject);
+        };
+        AdminAnswer answer = null;
+        for (int asked = 0; 0 == asked ? timeoutNs > 0 : calls.turn(deadlineNs); asked++)
+        {
+            if (!await(isSent, deadlineNs - clock.nanoTime()))
+            {
+                break;
+            }
+            await(() -> null != core.adminAnswer, ctx.keepAliveTimeoutNs());
+            answer = core.adminAnswer;
+            final AdminCode code = null == answer ? null : answer.code();
+            if (AdminCode.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
+            {
+                // An earlier request has removed the member, but its answer was lost with the leader or came too late.
+                return new AdminAnswer(AdminCode.DONE, "");
+            }
+            if (null != code && !(isForLeader && (AdminCode.NOT_LEADER == code || AdminCode.RECOVERING == code)))
+            {
+                return answer;
+            }
+        }
+        WaitingCalls.checkInterrupt(WHEN);
+        if (null == answer)
+        {
+            throw new ClientTimeoutException(
+                "no answer to the request" + Explanations.within(timeoutNs) + ":" + Explanations.members(core));
+        }
+        return answer;
+    }
+
+    private boolean await(final BooleanSupplier isDone, final long timeoutNs)
+    {
+        return calls.await(isDone, timeoutNs, WHEN);
+    }
+}

@@ -1,0 +1,326 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * The calls of {@link UkehiClient} that wait for a leader, a reply or an answer. All of them wait in {@link #turn},
+ * which polls the client. A command or a query that succeeds allocates nothing.
+ */
+final class WaitingCalls
+{
+    /** A query without an answer is sent again after this time, then after twice as long, and so on. */
+    private static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long NEVER_NS = Long.MAX_VALUE / 2;
+
+    private final ClientCore core;
+    private final ClientContext ctx;
+    private final NanoClock clock;
+    private final IdleStrategy idleStrategy;
+    private final ReplyListener replyListener = this::onReply;
+    private final QueryListener queryListener = this::onAnswer;
+    private final BooleanSupplier isQueryEnded = () -> null != this.queryCode;
+    private final BooleanSupplier isCommandEnded;
+    /** The thread that waits for an answer; null while none does. */
+    private final AtomicReference<Thread> waiting = new AtomicReference<>();
+    private ReplyListener others;
+    private MutableDirectBuffer result;
+    private int resultLength;
+    /** The command or query that is waited for, or 0; and how it has ended, or null. */
+    private long commandId;
+    private Outcome outcome;
+    private long queryId;
+    private QueryCode queryCode;
+    long readIndex;
+    int readMemberId;
+
+    WaitingCalls(final ClientCore core, final ClientContext ctx)
+    {
+        this.core = core;
+        this.ctx = ctx;
+        clock = ctx.nanoClock();
+        idleStrategy = core.idleStrategy;
+        isCommandEnded = () -> null != outcome || core.clusters.isSplit();
+    }
+
+    /** Polls once, and idles if there was no work. Returns false instead after the deadline or an interrupt. */
+    boolean turn(final long deadlineNs)
+    {
+        if (clock.nanoTime() - deadlineNs >= 0 || Thread.currentThread().isInterrupted())
+        {
+            return false;
+        }
+        final int workCount = core.poll(replyListener, queryListener);
+        // A listener's exception must not leave the command outstanding: no later call could wait.
+        if (0 == commandId)
+        {
+            core.listeners.rethrow();
+        }
+        idleStrategy.idle(workCount);
+        return true;
+    }
+
+    /** Polls until a condition holds. Returns false after the timeout or an interrupt. */
+    boolean await(final BooleanSupplier isDone, final long timeoutNs)
+    {
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
+        boolean isSo = isDone.getAsBoolean();
+        while (!isSo && turn(deadlineNs))
+        {
+            isSo = isDone.getAsBoolean();
+        }
+        idleStrategy.reset();
+        return isSo;
+    }
+
+    /** As {@link #await}, but throws if the client cannot go on. An interrupt is reported with the given words. */
+    boolean await(final BooleanSupplier isDone, final long timeoutNs, final String when)
+    {
+        final boolean isSo = await(() ->
+        {
+            core.checkUsable();
+            return isDone.getAsBoolean();
+        }, timeoutNs);
+        if (!isSo)
+        {
+            checkInterrupt(when);
+        }
+        return isSo;
+    }
+
+    static void checkInterrupt(final String when)
+    {
+        if (Thread.currentThread().isInterrupted())
+        {
+            throw new UkehiClientException("interrupted " + when + "; nothing was applied");
+        }
+    }
+
+    void awaitConnected()
+    {
+        if (!await(core::isConnected, ctx.connectTimeoutNs(), "while looking for a leader"))
+        {
+            throw Explanations.notConnected(core, ctx);
+        }
+    }
+
+    /** As {@link UkehiClient#request}. */
+    int request(
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener listener)
+    {
+        claim();
+        try
+        {
+            expect(reply, listener);
+            final long deadlineNs = clock.nanoTime() + ctx.messageTimeoutNs();
+            core.session.onNewCommand();
+            long id;
+            while ((id = core.offer(buffer, offset, length)) < 0)
+            {
+                if (UkehiClient.MESSAGE_TOO_LARGE == id)
+                {
+                    throw Explanations.tooLarge(core, length);
+                }
+                core.checkUsable();
+                if (!turn(deadlineNs))
+                {
+                    checkInterrupt("before the command was taken");
+                    throw Explanations.notTaken(core, ctx);
+                }
+            }
+            awaitReply(id);
+            return fitting("the command is committed, but its reply");
+        }
+        finally
+        {
+            release();
+        }
+    }
+
+    /** The wait needs no timeout: the session ends a command that exceeds the message timeout. */
+    private void awaitReply(final long id)
+    {
+        final long startNs = clock.nanoTime();
+        commandId = id;
+        outcome = null;
+        await(isCommandEnded, NEVER_NS);
+        if (null == outcome)
+        {
+            core.listeners.forget(id);
+            throw new OutcomeUnknownException(id, core.clusters.isSplit() ?
+                "no reply, and now " + core.clusters.split() : "interrupted while waiting for the reply");
+        }
+        core.listeners.rethrow();
+        if (Outcome.UNKNOWN == outcome)
+        {
+            throw Explanations.unknown(core, ctx, id, clock.nanoTime() - startNs);
+        }
+    }
+
+    /**
+     * As {@link UkehiClient#read}. A query changes nothing, so it is sent again until it is answered or the timeout has
+     * passed: to the present leader, or to one member after another.
+     */
+    int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer answer,
+        final ReplyListener listener,
+        final long timeoutNs)
+    {
+        claim();
+        try
+        {
+            expect(answer, listener);
+            final long deadlineNs = clock.nanoTime() + timeoutNs;
+            long tryNs = FIRST_TRY_NS;
+            QueryCode code = QueryCode.NULL_VAL;
+            do
+            {
+                queryCode = null;
+                queryId = core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+                core.checkUsable();
+                if (queryId > 0 && await(isQueryEnded, Math.min(tryNs, deadlineNs - clock.nanoTime())))
+                {
+                    code = queryCode;
+                }
+                else if (queryId > 0)
+                {
+                    // The member that was asked may have ended.
+                    core.queries.forget(queryId);
+                    tryNs *= 2;
+                }
+                if (QueryCode.ANSWERED == code)
+                {
+                    return fitting("the answer");
+                }
+                Explanations.checkFinal(UkehiClient.MESSAGE_TOO_LARGE == queryId ? QueryCode.REJECTED_TOO_LARGE : code);
+                // A member that has refused would only refuse again at once.
+                await(() -> false, queryId > 0 ? Math.min(ctx.backoffMinNs() / 4, deadlineNs - clock.nanoTime()) : 0);
+            }
+            while (turn(deadlineNs));
+            checkInterrupt("while waiting for the answer to a query");
+            throw Explanations.notAnswered(core, code, timeoutNs);
+        }
+        finally
+        {
+            release();
+        }
+    }
+
+    private void onReply(
+        final long correlationId,
+        final Outcome newOutcome,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (correlationId == commandId)
+        {
+            outcome = newOutcome;
+            keep(buffer, offset, length);
+        }
+        else if (null == others)
+        {
+            throw new IllegalStateException("a command without a listener has ended: " + correlationId);
+        }
+        else
+        {
+            others.onReply(correlationId, newOutcome, code, index, token, buffer, offset, length);
+        }
+    }
+
+    private void onAnswer(
+        final long correlationId,
+        final QueryCode code,
+        final int memberId,
+        final long index,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (correlationId == queryId)
+        {
+            queryCode = code;
+            readIndex = index;
+            readMemberId = memberId;
+            keep(buffer, offset, length);
+        }
+    }
+
+    private void keep(final DirectBuffer buffer, final int offset, final int length)
+    {
+        resultLength = length;
+        if (result.isExpandable() || result.capacity() >= length)
+        {
+            result.putBytes(0, buffer, offset, length);
+        }
+    }
+
+    /** Length of the result, if its buffer holds as many bytes. */
+    private int fitting(final String what)
+    {
+        if (!result.isExpandable() && result.capacity() < resultLength)
+        {
+            throw new UkehiClientException(
+                what + " of " + resultLength + " bytes does not fit the buffer of " + result.capacity());
+        }
+        return resultLength;
+    }
+
+    /** This thread is going to wait for an answer; to be followed by {@link #release}. */
+    private void claim()
+    {
+        refuse(waiting.compareAndExchange(null, Thread.currentThread()));
+    }
+
+    private static void refuse(final Thread user)
+    {
+        if (null != user && Thread.currentThread() != user)
+        {
+            throw new IllegalStateException("thread " + user.getName() + " waits for an answer with this client: " +
+                "connect a client for each thread, or let threads take turns with a lock");
+        }
+    }
+
+    /** Begins a call. Without a listener for other commands that end meanwhile, none may be outstanding. */
+    void expect(final MutableDirectBuffer into, final ReplyListener listener)
+    {
+        refuse(waiting.get());
+        if (null == listener && core.outstandingCount() > 0)
+        {
+            throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
+        }
+        result = into;
+        others = listener;
+    }
+
+    private void release()
+    {
+        commandId = 0;
+        queryId = 0;
+        result = null;
+        others = null;
+        idleStrategy.reset();
+        waiting.set(null);
+    }
+}

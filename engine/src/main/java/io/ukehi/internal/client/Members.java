@@ -1,0 +1,147 @@
+package io.ukehi.internal.client;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The members that a client knows, from its configuration and from nodes. Each keeps its index. The client never
+ * forgets one: a removed member can still name the leader, and one that is down costs nothing.
+ * <p>
+ * The configured address of a member has priority until the cluster reports a new one, since a client may use another
+ * channel or network than the members.
+ */
+public final class Members
+{
+    private final int configuredCount;
+    private final int streamGroup;
+    private Member[] members = {};
+    private long reportIndex = -1;
+
+    /** @param streamGroup as {@link ClientEndpoint#parse(String, int, List)}. */
+    Members(final List<ClientEndpoint> configured, final int streamGroup, final long nowNs)
+    {
+        this.streamGroup = streamGroup;
+        configuredCount = configured.size();
+        configured.forEach(endpoint -> add(endpoint, nowNs));
+    }
+
+    private Member add(final ClientEndpoint endpoint, final long nowNs)
+    {
+        final Member member = new Member(members.length, endpoint, nowNs);
+        members = Arrays.copyOf(members, members.length + 1);
+        members[member.index] = member;
+        return member;
+    }
+
+    /** By their index. Not a copy, so that a loop allocates nothing. */
+    public Member[] all()
+    {
+        return members;
+    }
+
+    public int count()
+    {
+        return members.length;
+    }
+
+    /** The next one in turn. */
+    public Member after(final Member member)
+    {
+        return members[(member.index + 1) % members.length];
+    }
+
+    /** The member with an id, or null. */
+    public Member withId(final int id)
+    {
+        for (final Member member : members)
+        {
+            if (member.id == id)
+            {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** The member that answers by an image, or null. */
+    public Member senderOf(final int aeronSessionId)
+    {
+        for (final Member member : members)
+        {
+            if (member.hasSent(aeronSessionId))
+            {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** A node has sent the list of members. Ignores a list that is older than the known one, or that cannot be read. */
+    public void onReport(final long index, final String list, final long nowNs)
+    {
+        final List<ClientEndpoint> endpoints = ClientEndpoint.parse(list, streamGroup, new ArrayList<>());
+        if (index < reportIndex || endpoints.isEmpty())
+        {
+            return;
+        }
+        reportIndex = index;
+        for (final Member member : members)
+        {
+            member.isExpected = member.index < configuredCount;
+        }
+        for (final ClientEndpoint endpoint : endpoints)
+        {
+            final Member known = withId(endpoint.memberId());
+            final Member member = null == known ? add(endpoint, nowNs) : known;
+            if (null != member.reported && !member.reported.equals(endpoint))
+            {
+                member.endpoint = endpoint;
+                member.reopen(nowNs);
+            }
+            member.reported = endpoint;
+            member.isExpected = true;
+        }
+    }
+
+    /** Which endpoints belong to which cluster, for people; null unless they belong to different ones. */
+    public String describeClusters()
+    {
+        final SortedMap<Long, StringJoiner> clusters = new TreeMap<>(Long::compareUnsigned);
+        final StringJoiner unknown = new StringJoiner(", ", "; not known yet: ", "").setEmptyValue("");
+        for (final Member member : members)
+        {
+            // A removed member may belong to another cluster by now, which does no harm.
+            if (member.isExpected)
+            {
+                final StringJoiner endpoints = 0 == member.identity ? unknown :
+                    clusters.computeIfAbsent(member.identity, ignored -> new StringJoiner(", "));
+                endpoints.add(member.endpoint.toString());
+            }
+        }
+        if (clusters.size() < 2)
+        {
+            return null;
+        }
+        final StringJoiner text = new StringJoiner("; ", "the endpoints lead to " + clusters.size() + " clusters: ",
+            unknown + ". Data directories were swapped, or a second cluster has begun on the same addresses. The" +
+            " client sends nothing until all members belong to one cluster");
+        clusters.forEach((identity, endpoints) -> text.add(String.format("%016x has %s", identity, endpoints)));
+        return text.toString();
+    }
+
+    /** A line for each member, for people. */
+    public String describe(final Function<Member, String> state)
+    {
+        final StringBuilder text = new StringBuilder();
+        for (final Member member : members)
+        {
+            text.append("\n  member ").append(member.id).append(": ").append(state.apply(member));
+        }
+        return text.toString();
+    }
+}
