@@ -6,7 +6,7 @@
   without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="4" semanticVersion="1.3"
+                   package="io.ukehi.codecs.client" id="2" version="5" semanticVersion="1.4"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -27,6 +27,9 @@
         <type name="ClientId" primitiveType="int64" description="Drawn at random by the client for each session. It names the client at every node. Only the client knows it"/>
         <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members of which the client has addresses; 0 if it does not say"/>
         <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
+        <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Groups in each member; 0 if the node does not say"/>
+        <type name="Size" primitiveType="int64" presence="optional" nullValue="-1" description="Bytes as the state machine counts them; -1 if the node does not say"/>
+        <type name="Time" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds since the epoch; 0 if the node does not say"/>
         <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, rising; the answer repeats it"/>
         <enum name="ConnectCode" encodingType="uint8" description="Answer to a Connect">
             <validValue name="OK" description="Connected; this node leads">0</validValue>
@@ -136,6 +139,7 @@
         <field name="maxCommandLength" id="9" type="int32" description="Bytes"/>
         <field name="code" id="10" type="ConnectCode"/>
         <field name="identity" id="11" type="Identity" sinceVersion="2"/>
+        <field name="groupCount" id="12" type="GroupCount" sinceVersion="5"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord and its bytes; they fill the message after the block">
@@ -248,6 +252,9 @@
         <field name="snapshotLoadedPercent" id="24" type="int32" description="Progress of the snapshot that it loads, in percent; -1 if it loads none"/>
         <field name="role" id="18" type="NodeRole"/>
         <field name="identity" id="25" type="Identity" sinceVersion="2"/>
+        <field name="stateSize" id="26" type="Size" sinceVersion="5" description="StateMachine.stateSize() at appliedIndex; -1 if unknown"/>
+        <field name="stateLimit" id="27" type="Size" sinceVersion="5" description="Limit of stateSize on which the members have agreed; -1 if there is none"/>
+        <field name="clusterTimeNs" id="28" type="Time" sinceVersion="5" description="Present cluster time if the node leads; otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">

@@ -144,6 +144,12 @@ public final class KvStateMachine implements StateMachine
     }
 
     @Override
+    public long stateSize()
+    {
+        return usedBytes;
+    }
+
+    @Override
     public void onStateLimit(final long maxBytes)
     {
         maxUsedBytes = maxBytes;

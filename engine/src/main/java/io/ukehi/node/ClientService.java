@@ -20,6 +20,7 @@ import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
+import io.ukehi.raft.Role;
 
 /** Passes the requests of clients to the replica. Duty-cycle thread. */
 final class ClientService implements ClientHandler
@@ -185,6 +186,9 @@ final class ClientService implements ClientHandler
             .snapshotTakenBytes(replica.snapshotTakenBytes())
             .snapshotSentPercent(raft.snapshotSentPercent())
             .snapshotReceivedPercent(replica.snapshotReceivedPercent())
-            .snapshotLoadedPercent(replica.snapshotLoadedPercent());
+            .snapshotLoadedPercent(replica.snapshotLoadedPercent())
+            .stateSize(replica.stateSize())
+            .stateLimit(replica.stateLimit())
+            .clusterTimeNs(Role.LEADER == raft.role() ? raft.clusterTimeNs() : 0);
     }
 }

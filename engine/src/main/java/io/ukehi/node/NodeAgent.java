@@ -304,6 +304,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
         counters.set(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
         counters.set(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
+        counters.set(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
+        counters.set(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */

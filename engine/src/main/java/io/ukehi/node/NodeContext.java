@@ -425,6 +425,7 @@ public final class NodeContext extends StorageSettings
     {
         return new ClientGatewayConfig()
             .group(clusterId(), groupId())
+            .groupCount(groups())
             .nodeId(memberId())
             .ingressChannel(listen().clientChannel())
             .ingressStreamId(GroupStreams.of(streamGroup(), ClientGatewayConfig.INGRESS_STREAM_ID))

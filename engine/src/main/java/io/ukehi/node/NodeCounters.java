@@ -114,7 +114,13 @@ public final class NodeCounters implements AutoCloseable
         PENDING_COUNT("pending-count"),
 
         /** Duty cycles that began more than 10 ms late: the process was paused, or a callback was slow. */
-        LATE_CYCLE_COUNT("late-cycle-count");
+        LATE_CYCLE_COUNT("late-cycle-count"),
+
+        /** Bytes of the state, as the state machine counts them; -1 if it does not. */
+        STATE_SIZE("state-size"),
+
+        /** Limit of the state's bytes on which the members have agreed; -1 if there is none. */
+        STATE_LIMIT("state-limit");
 
         private final String label;
 
@@ -145,6 +151,8 @@ public final class NodeCounters implements AutoCloseable
     {
         set(Kind.ROLE, NodeRole.RECOVERING.value());
         set(Kind.LEADER_ID, -1);
+        set(Kind.STATE_SIZE, -1);
+        set(Kind.STATE_LIMIT, -1);
     }
 
     /** Publishes the values in the media driver's counters file. */
@@ -245,6 +253,8 @@ public final class NodeCounters implements AutoCloseable
             case PENDING_COUNT -> to.gauge("ukehi_commands_pending", "Commands without an outcome", value);
             case LATE_CYCLE_COUNT -> to.counter(
                 "ukehi_duty_cycles_late", "Duty cycles that began more than 10 ms late", value);
+            case STATE_SIZE -> to.gauge("ukehi_state_size_bytes", "Bytes of the state; -1 if unknown", value);
+            case STATE_LIMIT -> to.gauge("ukehi_state_limit_bytes", "Limit of the state; -1 if none", value);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {

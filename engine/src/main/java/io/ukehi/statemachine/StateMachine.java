@@ -60,6 +60,17 @@ public interface StateMachine
     }
 
     /**
+     * Bytes of state at this moment, counted as in {@link #stateCapacity()}. The node shows them in its status and its
+     * metrics. It asks in each duty cycle, so return a number that you keep up to date.
+     *
+     * @return 0 or more; -1 for a state machine that does not count.
+     */
+    default long stateSize()
+    {
+        return -1;
+    }
+
+    /**
      * The members have agreed on a limit for the state, the smallest capacity of any member. The call comes between the
      * same commands on every replica, so the state machine may refuse commands by this limit.
      *

@@ -12,6 +12,7 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.HardStateStore;
@@ -53,6 +54,7 @@ public final class Replica
     private final PendingReads reads;
     private final TimerTrigger timers;
     private final ReplicaListener listener;
+    private final StateMachine stateMachine;
     private final PendingProposals.Sink superseded;
     private final PendingProposals.Sink abandoned;
     private final int applyLimit;
@@ -85,6 +87,7 @@ public final class Replica
     {
         this.log = log;
         this.listener = listener;
+        this.stateMachine = stateMachine;
         this.superseded = listener::onSuperseded;
         this.abandoned = listener::onAbandoned;
         this.applyLimit = limits.applyLimit();
@@ -431,6 +434,19 @@ public final class Replica
     public long stateDigest()
     {
         return applier.stateDigest();
+    }
+
+    /** Bytes of the state at {@link #appliedIndex()}; -1 if the state machine does not count them. */
+    public long stateSize()
+    {
+        return stateMachine.stateSize();
+    }
+
+    /** Limit of {@link #stateSize()} on which the members have agreed; -1 if there is none. */
+    public long stateLimit()
+    {
+        final long limit = raft.configuration().stateLimit();
+        return Configuration.NO_STATE_LIMIT == limit ? -1 : limit;
     }
 
     /** The clients' sessions at {@link #appliedIndex()}. */

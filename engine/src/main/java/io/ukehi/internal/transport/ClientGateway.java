@@ -67,6 +67,7 @@ public final class ClientGateway implements AutoCloseable
         this.maxCommandLength = config.maxCommandLength;
         encoder = new ClientMessageEncoder(
             config.clusterId, config.groupId, config.nodeId, config.maxCommandLength);
+        encoder.groupCount(config.groupCount);
         connections = new ClientConnections(aeron, config, encoder, drops);
         responders = new ClientResponders(aeron, config, encoder, connections, drops);
         adapter = new ClientAdapter(config.clusterId, config.groupId, this::onRequest, drops);

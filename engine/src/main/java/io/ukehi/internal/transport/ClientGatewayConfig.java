@@ -24,6 +24,7 @@ public final class ClientGatewayConfig
 
     long clusterId;
     int groupId;
+    int groupCount = 1;
     int nodeId;
     String ingressChannel;
     int ingressStreamId = INGRESS_STREAM_ID;
@@ -43,6 +44,13 @@ public final class ClientGatewayConfig
     {
         clusterId = cluster;
         groupId = group;
+        return this;
+    }
+
+    /** Groups in each member. Clients need the number to find the group of a key. */
+    public ClientGatewayConfig groupCount(final int count)
+    {
+        groupCount = count;
         return this;
     }
 

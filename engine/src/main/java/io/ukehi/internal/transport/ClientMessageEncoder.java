@@ -70,6 +70,7 @@ public final class ClientMessageEncoder
     private long term;
     private int leaderId = NO_LEADER;
     private long identity;
+    private int groupCount = 1;
 
     /** @param maxCommandLength in bytes, for ConnectReply. */
     public ClientMessageEncoder(
@@ -94,6 +95,12 @@ public final class ClientMessageEncoder
     public void maxCommandLength(final int length)
     {
         maxCommandLength = length;
+    }
+
+    /** Sets the number of groups in each member that clients are told. */
+    public void groupCount(final int count)
+    {
+        groupCount = count;
     }
 
     /** Sets the identity of the cluster that clients are told; 0 if none has begun here. */
@@ -126,7 +133,8 @@ public final class ClientMessageEncoder
             .leaderId(leaderAs(code))
             .maxCommandLength(maxCommandLength)
             .code(code)
-            .identity(identity);
+            .identity(identity)
+            .groupCount(groupCount);
         return sealed(ConnectReplyEncoder.BLOCK_LENGTH);
     }
 
