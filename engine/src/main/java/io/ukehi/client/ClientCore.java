@@ -13,6 +13,7 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
@@ -50,6 +51,8 @@ final class ClientCore implements ResponseHandler
     /** To the last request of {@link #askAdmin}; null until it has come. */
     AdminAnswer adminAnswer;
     int maxCommandLength = Integer.MAX_VALUE - RequestPublisher.COMMAND_OVERHEAD;
+    /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
+    int groupCount = -1;
     private final NanoClock clock;
     private long forgottenStatusId;
     private long lastAdminId;
@@ -316,6 +319,7 @@ final class ClientCore implements ResponseHandler
         if (null != from)
         {
             from.answer = ConnectCode.get(rawCode);
+            groupCount = Math.max(groupCount, Math.clamp(reply.groupCount(), 0, GroupStreams.MAX_GROUPS));
             if (isOneCluster(from, reply.identity()) && leader.onConnectReply(from, reply, image, clock.nanoTime()))
             {
                 onTermOfLeader();

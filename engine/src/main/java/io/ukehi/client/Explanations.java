@@ -22,11 +22,11 @@ final class Explanations
         return " within " + timeoutNs / 1_000_000 + " ms";
     }
 
-    static UkehiClientException notConnected(final ClientCore core, final ClientContext ctx)
+    static UkehiClientException notConnected(final ClientCore core, final ClientContext ctx, final long timeoutNs)
     {
         final boolean isLed = Arrays.stream(core.members.all()).anyMatch(member -> ConnectCode.OK == member.answer);
         return new ClientTimeoutException((isLed ? "no session in" : "no leader of") + " cluster " + ctx.clusterId() +
-            ", group " + ctx.groupId() + within(ctx.connectTimeoutNs()) + ":" + absence(core));
+            ", group " + ctx.groupId() + within(timeoutNs) + ":" + absence(core));
     }
 
     static UkehiClientException notTaken(final ClientCore core, final ClientContext ctx)

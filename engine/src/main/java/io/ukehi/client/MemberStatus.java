@@ -24,6 +24,9 @@ import io.ukehi.codecs.client.StatusReplyDecoder;
  * @param sessionCount  clients connected to it.
  * @param identity      of the cluster that it belongs to, drawn at random when the cluster began; 0 if none has begun
  *                      there, or the member is of a version that does not tell.
+ * @param stateSize     bytes of its state, as the state machine counts them; -1 if it does not say.
+ * @param stateLimit    of those bytes, on which the members have agreed; -1 if there is none, or it does not say.
+ * @param clusterTimeNs present cluster time in nanoseconds since the epoch if it leads; 0 if it does not say.
  */
 public record MemberStatus(
     int nodeId,
@@ -41,7 +44,10 @@ public record MemberStatus(
     long doubtfulTo,
     MemberSnapshots snapshots,
     int sessionCount,
-    long identity)
+    long identity,
+    long stateSize,
+    long stateLimit,
+    long clusterTimeNs)
 {
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
@@ -68,6 +74,29 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, 0);
     }
 
+    /** Of a member that sends neither the size of its state nor the time. */
+    public MemberStatus(
+        final int nodeId,
+        final int leaderId,
+        final NodeRole role,
+        final long term,
+        final long firstIndex,
+        final long lastIndex,
+        final long durableIndex,
+        final long commitIndex,
+        final long appliedIndex,
+        final long stateDigest,
+        final long electionCount,
+        final long errorCount,
+        final long doubtfulTo,
+        final MemberSnapshots snapshots,
+        final int sessionCount,
+        final long identity)
+    {
+        this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
+            electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, -1, -1, 0);
+    }
+
     static MemberStatus of(final StatusReplyDecoder reply)
     {
         final NodeRole role = reply.roleRaw() > NodeRole.DOUBTFUL.value() ? NodeRole.NULL_VAL : reply.role();
@@ -77,7 +106,8 @@ public record MemberStatus(
         return new MemberStatus(
             reply.nodeId(), reply.leaderId(), role, reply.term(), reply.firstIndex(), reply.lastIndex(),
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
-            reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity());
+            reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
+            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs());
     }
 
     /** Whether it leads the cluster, as far as it knows. */

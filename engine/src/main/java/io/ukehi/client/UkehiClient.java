@@ -126,7 +126,7 @@ public final class UkehiClient implements AutoCloseable
         final UkehiClient client = open(ctx);
         try
         {
-            client.calls.awaitConnected();
+            client.calls.awaitMembers(client.core::isConnected, ctx.connectTimeoutNs());
             return client;
         }
         catch (final RuntimeException ex)
@@ -608,6 +608,18 @@ public final class UkehiClient implements AutoCloseable
     public List<ClusterMember> members(final long timeoutNs)
     {
         return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", timeoutNs).text());
+    }
+
+    /**
+     * Number of groups in each member of the cluster. Waits until any member has answered; that needs no leader.
+     *
+     * @return 1 or more; 0 if the members that have answered run a version that does not say.
+     * @throws ClientTimeoutException if no member has answered in time.
+     */
+    public int groupCount(final long timeoutNs)
+    {
+        calls.awaitMembers(() -> core.groupCount >= 0, timeoutNs);
+        return core.groupCount;
     }
 
     /**

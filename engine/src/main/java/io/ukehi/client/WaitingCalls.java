@@ -104,11 +104,13 @@ final class WaitingCalls
         }
     }
 
-    void awaitConnected()
+    /** Waits for something that the members' answers to a Connect bring about. */
+    void awaitMembers(final BooleanSupplier isDone, final long timeoutNs)
     {
-        if (!await(core::isConnected, ctx.connectTimeoutNs(), "while looking for a leader"))
+        expect(null, null);
+        if (!await(isDone, timeoutNs, "while looking for a leader"))
         {
-            throw Explanations.notConnected(core, ctx);
+            throw Explanations.notConnected(core, ctx, timeoutNs);
         }
     }
 

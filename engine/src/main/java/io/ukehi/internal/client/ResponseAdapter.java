@@ -211,7 +211,8 @@ public final class ResponseAdapter implements FragmentHandler
             case AdminReplyDecoder.TEMPLATE_ID -> AdminReplyDecoder.BLOCK_LENGTH;
             case MembersDecoder.TEMPLATE_ID -> MembersDecoder.BLOCK_LENGTH;
             case ConnectReplyDecoder.TEMPLATE_ID -> version < ConnectReplyDecoder.identitySinceVersion() ?
-                ConnectReplyDecoder.identityEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
+                ConnectReplyDecoder.identityEncodingOffset() : version < ConnectReplyDecoder.groupCountSinceVersion() ?
+                ConnectReplyDecoder.groupCountEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
             case RedirectDecoder.TEMPLATE_ID -> version < RedirectDecoder.identitySinceVersion() ?
                 RedirectDecoder.identityEncodingOffset() : RedirectDecoder.BLOCK_LENGTH;
             case SessionOpenedDecoder.TEMPLATE_ID -> version < SessionOpenedDecoder.timeoutNsSinceVersion() ?
@@ -219,7 +220,8 @@ public final class ResponseAdapter implements FragmentHandler
             case KeepAliveDecoder.TEMPLATE_ID -> KeepAliveDecoder.BLOCK_LENGTH;
             case CloseDecoder.TEMPLATE_ID -> CloseDecoder.BLOCK_LENGTH;
             case StatusReplyDecoder.TEMPLATE_ID -> version < StatusReplyDecoder.identitySinceVersion() ?
-                StatusReplyDecoder.identityEncodingOffset() : StatusReplyDecoder.BLOCK_LENGTH;
+                StatusReplyDecoder.identityEncodingOffset() : version < StatusReplyDecoder.stateSizeSinceVersion() ?
+                StatusReplyDecoder.stateSizeEncodingOffset() : StatusReplyDecoder.BLOCK_LENGTH;
             default -> Envelope.UNKNOWN;
         };
     }
