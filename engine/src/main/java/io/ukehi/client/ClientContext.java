@@ -150,8 +150,8 @@ public final class ClientContext
     static final Setting<Boolean> DRIVER_INVOKER = ALL.flag(DRIVER_INVOKER_PROP_NAME, DRIVER_INVOKER_DEFAULT);
 
     /**
-     * The embedded driver has no thread. It runs in each call of {@code poll}, which must then come all the time, at least
-     * once a second. A command is faster by two changes of threads.
+     * The embedded driver has no thread. It runs in each call of {@code poll}, which must then come all the time, at
+     * least once a second. A command is faster by two changes of threads.
      */
     public ClientContext useDriverInvoker(final boolean value)
     {

@@ -1,6 +1,5 @@
 package io.ukehi.internal.client;
 
-import io.aeron.Aeron;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
