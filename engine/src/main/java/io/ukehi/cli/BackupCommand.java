@@ -1,12 +1,12 @@
 package io.ukehi.cli;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.offline.BackupFile;
-import io.ukehi.internal.offline.BackupText;
 import io.ukehi.internal.options.ClusterCommand;
-import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.node.NodeContext;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.json.JSONObject;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = "Stores the cluster's state in a file, while the cluster goes on. The file gets its name when it " +
         "is complete and verified. A member sends it over HTTP: a follower, if one answers. Name a single member " +
-        "with -e to choose it.",
+        "with -e to choose it. The file has all groups, each at an index of its own.",
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ClusterCommand
 {
@@ -36,12 +35,13 @@ final class BackupCommand extends ClusterCommand
     private static final long IDLE_LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
     /** A member answers within 5 s, and sends a backup without pauses. */
     private static final int READ_TIMEOUT_MS = 30_000;
+    private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     @Option(
         names = "--token",
         paramLabel = "TOKEN",
         description = "The member's ukehi.http.token, or @FILE for a file with it. Default: the property " +
-            "ukehi.http.token, or the variable UKEHI_HTTP_TOKEN.")
+            "ukehi.http.token, the variable UKEHI_HTTP_TOKEN, or the setting of this machine's member.")
     private String token;
 
     @Option(names = "--check", description = "Makes no backup, but verifies FILE and prints what it contains.")
@@ -55,16 +55,29 @@ final class BackupCommand extends ClusterCommand
     {
         if (isCheck)
         {
-            try (InputStream in = Files.newInputStream(file))
-            {
-                final BackupReader backup = new BackupReader(in);
-                backup.verify();
-                BackupText.print(file, backup.manifest(), output);
-            }
+            BackupFile.print(file, BackupFile.verify(file).stream().map(BackupFile.Part::manifest).toList(), output);
             return 0;
         }
         final String secret = secret();
-        final List<HttpStatus.Answer> members = members();
+        final List<HttpStatus.Answer> answers = ask(cluster.given().groups(1));
+        if (!HttpStatus.learnGroupCount(cluster, answers))
+        {
+            throw noAnswer();
+        }
+        final List<ClientContext> groups = cluster.contexts();
+        BackupFile.print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret)), output);
+        return 0;
+    }
+
+    private InputStream open(final ClientContext group, final String secret) throws IOException
+    {
+        List<HttpStatus.Answer> members = members(group);
+        if (group.groups() > 1 && members.stream().allMatch(member -> 0 == member.status().commitIndex()))
+        {
+            // The group of a single member has no state before its first command. A session is enough.
+            UkehiClient.connect(group).close();
+            members = members(group);
+        }
         final HttpStatus.Answer source = members.getFirst();
         // Entries that another member knows to be committed must be in the backup too.
         long index = members.stream().mapToLong(member -> member.status().commitIndex()).max().orElseThrow();
@@ -76,8 +89,7 @@ final class BackupCommand extends ClusterCommand
             {
                 case HttpURLConnection.HTTP_OK ->
                 {
-                    store(request);
-                    return 0;
+                    return new Progress(request.getInputStream(), request.getContentLengthLong());
                 }
                 case HttpURLConnection.HTTP_ACCEPTED ->
                 {
@@ -95,8 +107,8 @@ final class BackupCommand extends ClusterCommand
 
     private String secret() throws IOException
     {
-        final String given = null == token ? new NodeContext().httpToken() : token;
-        if (null == given || given.isEmpty())
+        final String given = null == token ? cluster.local().get(NodeContext.HTTP_TOKEN_PROP_NAME, "") : token;
+        if (given.isEmpty())
         {
             throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them, " +
                 "and --token or UKEHI_HTTP_TOKEN here");
@@ -105,11 +117,10 @@ final class BackupCommand extends ClusterCommand
     }
 
     /** Members that answer over HTTP, the best source of a backup first: followers, and of these the most advanced. */
-    private List<HttpStatus.Answer> members()
+    private List<HttpStatus.Answer> members(final ClientContext group)
     {
-        final ClientContext context = cluster.context();
-        final List<HttpStatus.Answer> members = HttpStatus.ask(context, cluster.timeoutNs()).stream()
-            .filter(Objects::nonNull)
+        final List<HttpStatus.Answer> members = ask(group).stream()
+            .filter(member -> null != member && group.groupId() == member.groupId())
             .sorted(Comparator
                 .comparing((HttpStatus.Answer member) -> NodeRole.FOLLOWER != member.status().role())
                 .thenComparing(member -> NodeRole.LEADER != member.status().role())
@@ -117,8 +128,7 @@ final class BackupCommand extends ClusterCommand
             .toList();
         if (members.isEmpty())
         {
-            throw new IllegalStateException("no member answers over HTTP at " + context.endpoints() + ". By default " +
-                "a member answers only on its own machine: run this there, or set ukehi.http.endpoint on the member");
+            throw noAnswer();
         }
         if (1 < members.stream().map(member -> member.status().identity()).filter(id -> 0 != id).distinct()
             .count())
@@ -128,11 +138,23 @@ final class BackupCommand extends ClusterCommand
         return members;
     }
 
+    private List<HttpStatus.Answer> ask(final ClientContext context)
+    {
+        // Where the endpoints are a guess, so are the ids.
+        return HttpStatus.ask(context, cluster.local(), !context.tellsEndpointCount(), cluster.timeoutNs());
+    }
+
+    private IllegalStateException noAnswer()
+    {
+        return new IllegalStateException("no member answers over HTTP at " + cluster.given().endpoints() + ". By " +
+            "default a member answers only on its own machine: run this there, or set ukehi.http.endpoint on it");
+    }
+
     private static HttpURLConnection ask(final HttpStatus.Answer member, final String secret, final long index)
         throws IOException
     {
-        final URI uri = URI.create("http://" + member.host() + ":" + member.port() + member.prefix() +
-            "/admin/backup?index=" + index);
+        final URI uri = URI.create("http://" + HttpStatus.hostOf(member.address()) + ":" +
+            member.address().getPort() + member.prefix() + "/admin/backup?index=" + index);
         final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection();
         request.setRequestMethod("POST");
         request.setRequestProperty("Authorization", "Bearer " + secret);
@@ -141,13 +163,30 @@ final class BackupCommand extends ClusterCommand
         return request;
     }
 
-    private void store(final HttpURLConnection request) throws IOException
+    /** Says on standard error how far a long transfer is. */
+    private static final class Progress extends FilterInputStream
     {
-        try (InputStream in = request.getInputStream())
+        private final long total;
+        private long received;
+        private long toldNs = System.nanoTime();
+
+        Progress(final InputStream in, final long total)
         {
-            final BackupReader backup = new BackupReader(in);
-            BackupFile.store(backup, file);
-            BackupText.print(file, backup.manifest(), output);
+            super(in);
+            this.total = total;
+        }
+
+        @Override
+        public int read(final byte[] target, final int offset, final int length) throws IOException
+        {
+            final int count = in.read(target, offset, length);
+            received += Math.max(0, count);
+            if (System.nanoTime() - toldNs >= PROGRESS_INTERVAL_NS)
+            {
+                toldNs = System.nanoTime();
+                System.err.println("ukehi: " + (received >> 20) + " of " + (total >> 20) + " MiB received");
+            }
+            return count;
         }
     }
 

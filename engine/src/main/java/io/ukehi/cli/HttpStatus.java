@@ -1,19 +1,22 @@
 package io.ukehi.cli;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.internal.options.ClusterOptions;
+import io.ukehi.internal.options.LocalMember;
 import io.ukehi.internal.options.Output;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,8 +29,6 @@ import org.json.JSONObject;
 final class HttpStatus
 {
     private static final Pattern ENDPOINT = Pattern.compile("\\s*([0-9]{1,9})\\s*=\\s*([^|?=/]+):([0-9]{1,5})\\s*");
-    /** An endpoint that does not answer soon is not there, or behind a firewall. */
-    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int HEX = 16;
 
     private HttpStatus()
@@ -37,73 +38,76 @@ final class HttpStatus
     /**
      * A member that has answered.
      *
-     * @param prefix of all paths, empty unless the members have several groups.
+     * @param prefix     of all paths, empty unless the members have several groups.
+     * @param groupCount of the member; 1 in the answer for one of several groups.
      */
-    record Answer(String host, int port, String prefix, MemberStatus status, boolean isDiskFull)
+    record Answer(
+        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull)
     {
     }
 
     /**
-     * The status of all members.
+     * The answers in the order of the endpoints, with null for each member that does not answer over HTTP. It may
+     * still answer clients.
      *
-     * @param context   names the cluster and its members.
-     * @param timeoutNs longest time to wait.
-     * @param fullDisks gets the ids of the members that say that their disk is full.
-     * @return null if one of them does not answer over HTTP. It may still answer clients.
+     * @param context   names the cluster and its members. With one group it asks for that, or for the first of several.
+     * @param isAnyGood whether a member with another id than its endpoint's will do.
      */
-    static ClusterStatus of(final ClientContext context, final long timeoutNs, final List<Integer> fullDisks)
-    {
-        final List<Answer> answers = ask(context, Math.min(timeoutNs, TIMEOUT_NS));
-        answers.stream().filter(answer -> null != answer && answer.isDiskFull)
-            .forEach(answer -> fullDisks.add(answer.status.nodeId()));
-        return answers.contains(null) ?
-            null : new ClusterStatus(answers.stream().map(Answer::status).toList(), List.of());
-    }
-
-    /** As {@link #of}: the answers in the order of the endpoints, with null for each member that does not answer. */
-    static List<Answer> ask(final ClientContext context, final long timeoutNs)
+    static List<Answer> ask(
+        final ClientContext context, final LocalMember local, final boolean isAnyGood, final long timeoutNs)
     {
         final List<CompletableFuture<Answer>> answers = new ArrayList<>();
         for (final String endpoint : context.endpoints().split(","))
         {
             final Matcher parts = ENDPOINT.matcher(endpoint);
-            final CompletableFuture<Answer> answer = new CompletableFuture<>();
-            answers.add(answer);
-            if (parts.matches())
+            answers.add(!parts.matches() ? CompletableFuture.completedFuture(null) : CompletableFuture.supplyAsync(() ->
             {
-                final Thread thread = new Thread(() -> answer.complete(ask(
-                    context, Integer.parseInt(parts.group(1)), parts.group(2), Integer.parseInt(parts.group(3)),
-                    timeoutNs)));
-                thread.setDaemon(true);
-                thread.start();
-            }
-            else
-            {
-                answer.complete(null);
-            }
+                final int id = Integer.parseInt(parts.group(1));
+                final Answer answer = ask(context, local, id, parts.group(2), parts.group(3), timeoutNs);
+                return null != answer && (isAnyGood || id == answer.status.nodeId()) ? answer : null;
+            }, task -> Thread.ofPlatform().daemon().start(task)));
         }
         return answers.stream().map(CompletableFuture::join).collect(Collectors.toList());
     }
 
-    /** Null if there is no answer of this member. */
     private static Answer ask(
-        final ClientContext context, final int memberId, final String host, final int port, final long timeoutNs)
+        final ClientContext context,
+        final LocalMember local,
+        final int id,
+        final String host,
+        final String port,
+        final long timeoutNs)
     {
         try
         {
+            final InetSocketAddress address = local.httpAddress(id, host, Integer.parseInt(port));
             final String prefix = context.groups() > 1 ? StatusRequest.prefixOf(context.groupId()) : "";
-            final Status status = new Status(
-                new JSONObject(StatusRequest.send(host, port, prefix + StatusRequest.PATH, timeoutNs)));
-            final boolean isWanted = memberId == status.number("memberId") &&
-                context.clusterId() == status.number("clusterId") && context.groupId() == status.number("groupId");
-            return isWanted ?
-                new Answer(host, port, prefix, status.member(), status.values.optBoolean("isDiskFull")) : null;
+            final Status status = new Status(new JSONObject(StatusRequest.send(
+                hostOf(address), address.getPort(), prefix + StatusRequest.PATH, timeoutNs)));
+            return context.clusterId() != status.number("clusterId") ? null : new Answer(
+                address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
+                status.values.optBoolean("isDiskFull"));
         }
         catch (final IOException | RuntimeException ignore)
         {
             // Another program has the port, or nobody.
             return null;
         }
+    }
+
+    /** As it stands in a URL. */
+    static String hostOf(final InetSocketAddress address)
+    {
+        final String host = address.getHostString();
+        return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
+    }
+
+    /** Passes the number of groups on, if a member says it over HTTP. Returns whether one has. */
+    static boolean learnGroupCount(final ClusterOptions cluster, final List<Answer> answers)
+    {
+        final Optional<Answer> any = answers.stream().filter(Objects::nonNull).findFirst();
+        any.ifPresent(answer -> cluster.onGroupCount(answer.groupCount));
+        return any.isPresent();
     }
 
     /** As the endpoint prints it. */
@@ -120,7 +124,8 @@ final class HttpStatus
             "doubtfulTo", member.doubtfulTo(), "snapshotIndex", snapshots.index(),
             "snapshotSentPercent", snapshots.sentPercent(), "snapshotReceivedPercent", snapshots.receivedPercent(),
             "snapshotTakenBytes", snapshots.takenBytes(), "snapshotLoadedPercent", snapshots.loadedPercent(),
-            "stateDigest", Output.hex(member.stateDigest()));
+            "stateDigest", Output.hex(member.stateDigest()), "stateSize", member.stateSize(),
+            "stateLimit", member.stateLimit());
     }
 
     /** The endpoint's JSON. Throws a RuntimeException for anything else. */
@@ -147,7 +152,8 @@ final class HttpStatus
                 new MemberSnapshots(
                     number("snapshotIndex"), number("snapshotTakenBytes"), (int)number("snapshotSentPercent"),
                     (int)number("snapshotReceivedPercent"), (int)number("snapshotLoadedPercent")),
-                (int)number("sessionCount"), hex("clusterIdentity"));
+                (int)number("sessionCount"), hex("clusterIdentity"), values.optLong("stateSize", -1),
+                values.optLong("stateLimit", -1), 0);
         }
     }
 }

@@ -1,16 +1,15 @@
 package io.ukehi.cli;
 
-import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.Output;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
@@ -22,59 +21,41 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true)
 final class StatusCommand extends ClusterCommand
 {
-    private static final int NO_GROUP = -1;
+    private static final double MIB = 1 << 20;
+    /** From this part of its limit on, a store is nearly full. */
+    private static final int NEARLY_FULL_PERCENT = 90;
     private static final String ROW = "%6s  %-13s %8s %10s %10s %10s %10s %10s  %-16s %9s %6s %7s%n";
 
     @Override
     public Integer call()
     {
-        int code = 0;
-        final List<ClientContext> contexts = cluster.contexts();
-        for (final ClientContext context : contexts)
+        try (StatusSource source = new StatusSource(cluster))
         {
-            final ClusterStatus status;
-            final List<Integer> fullDisks;
-            try (StatusSource source = new StatusSource(
-                context, Math.min(cluster.timeoutNs(), TimeUnit.SECONDS.toNanos(2))))
-            {
-                status = source.read();
-                fullDisks = source.fullDisks;
-            }
-            if (contexts.size() > 1 && !output.isJson())
-            {
-                System.out.println("group " + context.groupId());
-            }
-            print(status, contexts.size() > 1 ? context.groupId() : NO_GROUP, output);
-            fullDisks.forEach(id -> (output.isJson() ? System.err : System.out).printf(
-                "%6d  has a full disk: make room for its data directory%n", id));
-            code |= status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 ? 0 : 1;
+            final List<StatusSource.Group> groups = source.read();
+            groups.forEach(group -> print(group, groups.size() > 1, output));
+            return groups.stream().map(StatusSource.Group::status).allMatch(
+                status -> status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2) ? 0 : 1;
         }
-        return code;
     }
 
-    static void print(final ClusterStatus status, final Output output)
+    static void print(final StatusSource.Group group, final boolean isOneOfSeveral, final Output output)
     {
-        print(status, NO_GROUP, output);
-    }
-
-    /** @param groupId {@link #NO_GROUP} if there is only one. */
-    private static void print(final ClusterStatus status, final int groupId, final Output output)
-    {
+        final ClusterStatus status = group.status();
         if (output.isJson())
         {
-            final List<Object> pairs = new ArrayList<>(List.of(
+            final List<Object> pairs = new ArrayList<>(isOneOfSeveral ? List.of("groupId", group.id()) : List.of());
+            pairs.addAll(List.of(
                 "leaderId", status.leaderId(), "members", status.members().stream().map(HttpStatus::object).toList(),
                 "silent", status.silent()));
-            if (NO_GROUP != groupId)
-            {
-                pairs.addAll(0, List.of("groupId", groupId));
-            }
             output.printObject(pairs.toArray());
         }
         else
         {
+            System.out.print(isOneOfSeveral ? "group " + group.id() + "\n" : "");
             print(status);
         }
+        group.fullDisks().forEach(id -> (output.isJson() ? System.err : System.out).printf(
+            "%6d  has a full disk: make room for its data directory%n", id));
     }
 
     static void print(final ClusterStatus status)
@@ -91,6 +72,8 @@ final class StatusCommand extends ClusterCommand
                 member.sessionCount());
         }
         printClusters(status.clusters());
+        status.members().stream().filter(member -> member.stateSize() >= 0)
+            .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
         for (final MemberStatus member : status.members())
         {
             if (0 != member.doubtfulTo())
@@ -123,6 +106,15 @@ final class StatusCommand extends ClusterCommand
             System.out.println("These members belong to different clusters: data directories were swapped, or a " +
                 "second cluster has begun on the same addresses.");
         }
+    }
+
+    private static void printStore(final MemberStatus member)
+    {
+        final long percent = (long)(100.0 * member.stateSize() / Math.max(1, member.stateLimit()));
+        System.out.println(String.format(Locale.ROOT, "store %.1f MiB", member.stateSize() / MIB) +
+            (member.stateLimit() < 0 ? "" : " of " + Math.round(member.stateLimit() / MIB) + " MiB (" + percent +
+            " %)" + (percent < NEARLY_FULL_PERCENT ? "" :
+            ": it refuses writes when it is full. Delete keys, or give all members more memory")));
     }
 
     private static void printSnapshots(final MemberStatus member)

@@ -1,42 +1,109 @@
 package io.ukehi.cli;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
-import java.util.ArrayList;
+import io.ukehi.internal.options.ClusterOptions;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 
 /** Asks all members for their status: over HTTP if all answer there, because a client takes longer to open. */
 final class StatusSource implements AutoCloseable
 {
-    /** Ids of the members whose disk was full at the last read. They say so only over HTTP. */
-    final List<Integer> fullDisks = new ArrayList<>();
-    private final ClientContext context;
-    private final long timeoutNs;
-    private UkehiClient client;
+    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** An endpoint that does not answer soon is not there, or behind a firewall. */
+    private static final long HTTP_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    StatusSource(final ClientContext context, final long timeoutNs)
+    private final ClusterOptions cluster;
+    private final long timeoutNs;
+    private final List<ClientContext> contexts;
+    private final UkehiClient[] clients;
+    /** What members have said to the question for their groups. It serves the first read if there is one group. */
+    private List<HttpStatus.Answer> firstAnswers;
+    /** Whether no member has answered that question, so that the first read need not wait again. */
+    private boolean isSilent;
+
+    /**
+     * The status of a group.
+     *
+     * @param fullDisks ids of the members whose disk is full. They say so only over HTTP.
+     */
+    record Group(int id, ClusterStatus status, List<Integer> fullDisks)
     {
-        this.context = context;
-        this.timeoutNs = timeoutNs;
     }
 
-    ClusterStatus read()
+    StatusSource(final ClusterOptions cluster)
     {
-        fullDisks.clear();
-        final ClusterStatus status = HttpStatus.of(context, timeoutNs, fullDisks);
-        if (null != status)
+        this.cluster = cluster;
+        timeoutNs = Math.min(cluster.timeoutNs(), MAX_WAIT_NS);
+        firstAnswers = ask(cluster.given().groups(1));
+        if (!HttpStatus.learnGroupCount(cluster, firstAnswers))
         {
-            return status;
+            try
+            {
+                cluster.learnGroupCount(timeoutNs).close();
+            }
+            catch (final ClientTimeoutException ignore)
+            {
+                isSilent = true;
+                cluster.onGroupCount(0);
+            }
         }
-        client = null == client ? UkehiClient.openForQueries(context) : client;
-        return client.clusterStatus(timeoutNs);
+        contexts = cluster.contexts();
+        clients = new UkehiClient[contexts.size()];
+    }
+
+    private List<HttpStatus.Answer> ask(final ClientContext context)
+    {
+        return HttpStatus.ask(context, cluster.local(), false, Math.min(timeoutNs, HTTP_WAIT_NS));
+    }
+
+    /** Asks all groups at the same time, because a silent member costs each the whole wait. */
+    List<Group> read()
+    {
+        try
+        {
+            return IntStream.range(0, clients.length)
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> read(i), task -> new Thread(task).start()))
+                .toList().stream().map(CompletableFuture::join).toList();
+        }
+        catch (final CompletionException ex)
+        {
+            throw ex.getCause() instanceof final RuntimeException cause ? cause : ex;
+        }
+        finally
+        {
+            firstAnswers = null;
+            isSilent = false;
+        }
+    }
+
+    private Group read(final int index)
+    {
+        final ClientContext context = contexts.get(index);
+        final List<HttpStatus.Answer> asked =
+            null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
+        final List<HttpStatus.Answer> answers =
+            asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
+        final List<Integer> fullDisks =
+            answers.stream().filter(HttpStatus.Answer::isDiskFull).map(answer -> answer.status().nodeId()).toList();
+        if (answers.size() == asked.size())
+        {
+            return new Group(context.groupId(),
+                new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of()), fullDisks);
+        }
+        clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
+        return new Group(context.groupId(), clients[index].clusterStatus(isSilent ? 0 : timeoutNs), fullDisks);
     }
 
     @Override
     public void close()
     {
-        CloseHelper.close(client);
+        CloseHelper.quietCloseAll(clients);
     }
 }

@@ -1,11 +1,13 @@
 package io.ukehi.cli;
 
-import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.SecondsConverter;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -47,33 +49,40 @@ final class TopCommand extends ClusterCommand
         }
         // Elsewhere, as in a file, the control characters would be noise.
         final boolean isTerminal = Help.Ansi.AUTO.enabled();
-        try (StatusSource source = new StatusSource(
-            cluster.context(), Math.min(cluster.timeoutNs(), TimeUnit.SECONDS.toNanos(2))))
+        try (StatusSource source = new StatusSource(cluster))
         {
-            long committed = -1;
+            final Map<Integer, Long> committed = new HashMap<>();
             long lookedNs = 0;
             for (int i = 0; i < count; i++)
             {
-                if (i > 0)
-                {
-                    TimeUnit.SECONDS.sleep(intervalSeconds);
-                }
-                final ClusterStatus status = source.read();
+                TimeUnit.SECONDS.sleep(0 == i ? 0 : intervalSeconds);
+                final List<StatusSource.Group> groups = source.read();
                 final long nowNs = System.nanoTime();
-                final long index =
-                    status.members().stream().mapToLong(MemberStatus::commitIndex).max().orElse(committed);
-                if (!output.isJson())
+                System.out.print(isTerminal && !output.isJson() ? CLEAR : "");
+                for (final StatusSource.Group group : groups)
                 {
-                    System.out.println((isTerminal ? CLEAR : "") + LocalTime.now().truncatedTo(ChronoUnit.SECONDS) +
-                        (status.leaderId() > 0 ? "  member " + status.leaderId() + " leads" : "  NO LEADER") +
-                        (committed < 0 || index < committed ? "" : String.format("  %,d entries committed a second",
-                            (index - committed) * TimeUnit.SECONDS.toNanos(1) / Math.max(1, nowNs - lookedNs))));
+                    final long before = committed.getOrDefault(group.id(), -1L);
+                    final long index =
+                        group.status().members().stream().mapToLong(MemberStatus::commitIndex).max().orElse(before);
+                    if (!output.isJson())
+                    {
+                        printHead(group.status().leaderId(), before < 0 ? -1 : index - before, nowNs - lookedNs);
+                    }
+                    StatusCommand.print(group, groups.size() > 1, output);
+                    committed.put(group.id(), index);
                 }
-                StatusCommand.print(status, output);
-                committed = index;
                 lookedNs = nowNs;
             }
         }
         return 0;
+    }
+
+    /** @param entries committed since the last look; negative if that is unknown. */
+    private static void printHead(final int leaderId, final long entries, final long elapsedNs)
+    {
+        System.out.println(LocalTime.now().truncatedTo(ChronoUnit.SECONDS) +
+            (leaderId > 0 ? "  member " + leaderId + " leads" : "  NO LEADER") +
+            (entries < 0 ? "" : String.format("  %,d entries committed a second",
+            entries * TimeUnit.SECONDS.toNanos(1) / Math.max(1, elapsedNs))));
     }
 }

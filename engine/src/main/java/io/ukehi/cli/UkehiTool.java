@@ -1,5 +1,6 @@
 package io.ukehi.cli;
 
+import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.doctor.DoctorCommand;
 import io.ukehi.internal.offline.RecoverQuorumCommand;
@@ -176,7 +177,8 @@ public final class UkehiTool
             throw failure;
         }
         commandLine.getErr().println("ukehi: " + explain(failure));
-        return commandLine.getCommandSpec().exitCodeOnExecutionException();
+        return failure instanceof OutcomeUnknownException ?
+            ClusterOptions.EXIT_UNKNOWN : commandLine.getCommandSpec().exitCodeOnExecutionException();
     }
 
     /** Java's messages about files hold the file's name only. */

@@ -9,6 +9,8 @@ import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.log.StorageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.SystemNanoClock;
@@ -35,7 +38,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * {@link io.ukehi.partition.GroupClients} finds the group of a key. All members have the same number of groups, which
  * is fixed when a data directory is first used. With one group this is the same as {@link UkehiNode}.
  * <p>
- * Each group elects its own leader. Group {@code g} prefers the {@code g}-th voter, counted from 0 and round and round,
+ * Each group elects its own leader. Group 0 prefers the first voter, group 1 the second, and so on in a circle,
  * so that each machine leads its share; {@code ukehi.leader.priority} comes first.
  * <p>
  * If a group fails, the others go on. The program learns of it as with one node: from its error handler, from
@@ -67,7 +70,7 @@ public final class UkehiGroups implements AutoCloseable
      * @return the running groups; to be closed.
      * @throws ConfigurationException        that names all wrong settings.
      * @throws io.ukehi.log.StorageException as with {@link UkehiNode#launch}, and if the data directory has another
-     *                                       number of groups.
+     *                                       number of groups, or lacks the directory of one.
      * @throws LaunchException               if a port is in use or the media driver cannot be reached.
      */
     public static UkehiGroups launch(final IntFunction<NodeContext> contextOf)
@@ -111,8 +114,18 @@ public final class UkehiGroups implements AutoCloseable
     {
         final NodeContext first = contexts[0];
         storage = FileStorage.open(Path.of(first.dataDirectoryName()).toAbsolutePath().getParent());
+        final boolean isNew = IdentityFile.isNew(storage);
+        if (isNew)
+        {
+            // Before the identity, so that after a crash a missing directory is always one that was lost.
+            Stream.of(contexts).forEach(context -> FileStorage.open(Path.of(context.dataDirectoryName())).close());
+        }
         IdentityFile.claim(storage, first.clusterId(), IdentityFile.ofGroups(contexts.length), first.memberId(),
             ThreadLocalRandom.current().nextLong() | 1);
+        if (!isNew)
+        {
+            Stream.of(contexts).forEach(UkehiGroups::checkDirectory);
+        }
         if (DriverMode.EXTERNAL != first.driverMode())
         {
             driver = new SharedDriver(first.driverSettings(), contexts.length, first.peersContext().lengthPerPeer(),
@@ -126,6 +139,22 @@ public final class UkehiGroups implements AutoCloseable
         }
         http = ServedNode.open(first, new ServedGroups(served), errors);
         atOnce(id -> nodes[id] = new UkehiNode(contexts[id], parts[id].launch()));
+    }
+
+    /** A group without its data would begin anew, while the other groups make the member look whole. */
+    private static void checkDirectory(final NodeContext context)
+    {
+        final Path directory = Path.of(context.dataDirectoryName());
+        if (Files.notExists(directory))
+        {
+            throw new StorageException("the directory of group " + context.groupId() + " is missing: " + directory +
+                ". Put it back. If it is lost, create it empty: the group then begins like a member with a new disk");
+        }
+        if (Files.notExists(directory.resolve(IdentityFile.FILE_NAME)))
+        {
+            context.errorHandler().onError(new StorageException("the directory " + directory + " has no data, " +
+                "although this member has run before: the group begins like a member with a new disk"));
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ukehi.partition;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -14,7 +15,7 @@ import org.agrona.Strings;
  * A client for each group of a cluster whose members have several ({@link io.ukehi.node.UkehiGroups}).
  * <pre>{@code
  * try (GroupClients clients = GroupClients.connect(id -> new ClientContext()
- *     .groups(4).embeddedDriver(true).endpoints("1=host1:9101,2=host2:9101,3=host3:9101")))
+ *     .embeddedDriver(true).endpoints("1=host1:9101,2=host2:9101,3=host3:9101")))
  * {
  *     KeyRouter<KvClient> stores = clients.router(KvClient::new);
  *     stores.route("some key").put("some key", "value");
@@ -38,34 +39,38 @@ public final class GroupClients implements AutoCloseable
     /**
      * Connects to each group.
      *
-     * @param contextOf makes the settings of a group's client from the group's id, with the same number of {@link
-     *                  ClientContext#groups groups} each time. This method sets the id.
-     * @throws RuntimeException that {@link UkehiClient#connect} throws.
+     * @param contextOf makes the settings of a group's client from the group's id. This method sets the id and the
+     *                  number of {@link ClientContext#groups groups}, which the cluster tells. The settings need that
+     *                  number only for members of a version that does not tell it.
+     * @throws UkehiClientException if the settings name several groups, and the members have another number. Also as
+     *                              {@link UkehiClient#connect} throws it.
      */
     public static GroupClients connect(final IntFunction<ClientContext> contextOf)
     {
         final ClientContext first = contextOf.apply(0);
-        if (1 == first.groups())
-        {
-            // The only group may have any id.
-            final GroupClients single = new GroupClients(1);
-            single.clients.add(UkehiClient.connect(first));
-            return single;
-        }
         final String directory = Strings.isEmpty(first.aeronDirectoryName()) ? null : first.aeronDirectoryName();
-        final GroupClients all = new GroupClients(first.groups());
+        // The only group may have any id.
+        final UkehiClient firstClient = UkehiClient.connect(1 == first.groups() ? first : first.groupId(0));
+        final int told = firstClient.groupCount(first.connectTimeoutNs());
+        final int count = 0 == told ? first.groups() : told;
+        final GroupClients all = new GroupClients(count);
+        all.clients.add(firstClient);
         try
         {
-            for (int id = 0; id < first.groups(); id++)
+            if (first.groups() > 1 && first.groups() != count)
             {
-                final ClientContext context = 0 == id ? first : contextOf.apply(id);
-                if (id > 0 && context.embeddedDriver() && null != directory &&
-                    directory.equals(context.aeronDirectoryName()))
+                throw new UkehiClientException("each member has " + count + (1 == count ? " group" : " groups") +
+                    " and not " + first.groups() + ": leave out " + ClientContext.GROUPS_PROP_NAME);
+            }
+            for (int id = 1; id < count; id++)
+            {
+                final ClientContext context = contextOf.apply(id);
+                if (context.embeddedDriver() && null != directory && directory.equals(context.aeronDirectoryName()))
                 {
                     // Two drivers cannot share a directory.
                     context.aeronDirectoryName(directory.replaceFirst("/+$", "") + "-" + NAME + id);
                 }
-                all.clients.add(UkehiClient.connect(context.groups(first.groups()).groupId(id)));
+                all.clients.add(UkehiClient.connect(context.groups(count).groupId(id)));
             }
         }
         catch (final Throwable thrown)

@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Timeout(60)
@@ -47,6 +47,11 @@ class HttpStatusTest
         return node;
     }
 
+    private static HttpStatus.Answer ask(final ClientContext context)
+    {
+        return HttpStatus.ask(context, new ClusterOptions().local(), false, TIMEOUT_NS).getFirst();
+    }
+
     @Test
     void shouldBeWhatAClientIsTold()
     {
@@ -55,11 +60,10 @@ class HttpStatusTest
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
             assertNotNull(node);
-            assertEquals(asking.clusterStatus(TIMEOUT_NS), HttpStatus.of(client, TIMEOUT_NS, List.of()));
-            assertNull(
-                HttpStatus.of(new ClientContext().endpoints("2=localhost:" + ports[1]), TIMEOUT_NS, List.of()));
-            assertNull(HttpStatus.of(new ClientContext().endpoints("1=ipc"), TIMEOUT_NS, List.of()));
-            assertNull(HttpStatus.of(client.clusterId(2), TIMEOUT_NS, List.of()));
+            assertEquals(HttpStatus.object(asking.status(1, TIMEOUT_NS)), HttpStatus.object(ask(client).status()));
+            assertNull(ask(new ClientContext().endpoints("2=localhost:" + ports[1])));
+            assertNull(ask(new ClientContext().endpoints("1=ipc")));
+            assertNull(ask(client.clusterId(2)));
         }
     }
 
@@ -69,7 +73,7 @@ class HttpStatusTest
         try (UkehiNode node = launch("off"))
         {
             assertNotNull(node);
-            assertNull(HttpStatus.of(client, TIMEOUT_NS, List.of()));
+            assertNull(ask(client));
         }
     }
 }

@@ -2,7 +2,9 @@ package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
@@ -11,6 +13,21 @@ final class Tool
 {
     private Tool()
     {
+    }
+
+    /** As {@link #run}, with a text as standard input. */
+    static String feed(final String input, final int expectedCode, final String... args)
+    {
+        final InputStream in = System.in;
+        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        try
+        {
+            return run(expectedCode, args);
+        }
+        finally
+        {
+            System.setIn(in);
+        }
     }
 
     /** What a command prints, on both outputs. */

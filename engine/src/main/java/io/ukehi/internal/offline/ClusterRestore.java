@@ -3,6 +3,7 @@ package io.ukehi.internal.offline;
 import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.BackupReader;
@@ -14,7 +15,6 @@ import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -49,14 +49,12 @@ public final class ClusterRestore
     /** A file system's own directory. */
     private static final String LOST_AND_FOUND = "lost+found";
 
-    private final Path backup;
-    private final SnapshotManifest manifest;
+    private final List<BackupFile.Part> groups;
     private final Configuration configuration;
 
-    private ClusterRestore(final Path backup, final SnapshotManifest manifest, final Configuration configuration)
+    private ClusterRestore(final List<BackupFile.Part> groups, final Configuration configuration)
     {
-        this.backup = backup;
-        this.manifest = manifest;
+        this.groups = groups;
         this.configuration = configuration;
     }
 
@@ -83,22 +81,7 @@ public final class ClusterRestore
             addresses.stream().mapToInt(NodeAddress::id).toArray(), new int[0],
             addresses.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)))
             .withIdentity(drawn);
-        try (InputStream in = open(backup))
-        {
-            final BackupReader reader = new BackupReader(in);
-            reader.verify();
-            final byte[] old = reader.manifest().members();
-            final Configuration restored = configuration.withRulesVersion(
-                Configuration.decode(new UnsafeBuffer(old), 0, old.length).rulesVersion());
-            final byte[] encoded = new byte[restored.encodedLength()];
-            restored.encode(new UnsafeBuffer(encoded), 0);
-            return new ClusterRestore(backup, reader.manifest().withMembers(encoded), restored);
-        }
-    }
-
-    private static InputStream open(final Path backup) throws IOException
-    {
-        return new BufferedInputStream(Files.newInputStream(backup));
+        return new ClusterRestore(BackupFile.verify(backup), configuration);
     }
 
     /** The members and the identity of the new cluster. */
@@ -107,10 +90,10 @@ public final class ClusterRestore
         return configuration;
     }
 
-    /** Describes the state, with the new members. */
-    public SnapshotManifest manifest()
+    /** Describes the state of each group. */
+    public List<SnapshotManifest> manifests()
     {
-        return manifest;
+        return groups.stream().map(BackupFile.Part::manifest).toList();
     }
 
     /**
@@ -140,6 +123,33 @@ public final class ClusterRestore
     public void restore(final int memberId, final Path directory) throws IOException
     {
         checkEmpty(directory);
+        if (1 == groups.size())
+        {
+            restore(memberId, directory, groups.getFirst(), configuration.identity());
+            return;
+        }
+        // First, so that after a crash the member refuses to start without the remaining groups.
+        try (FileStorage storage = FileStorage.open(directory))
+        {
+            IdentityFile.claim(storage, groups.getFirst().manifest().clusterId(), IdentityFile.ofGroups(groups.size()),
+                memberId, ThreadLocalRandom.current().nextLong() | 1);
+        }
+        for (int id = 0; id < groups.size(); id++)
+        {
+            // Each group is a cluster of its own, and all members must derive the same identity for it.
+            restore(memberId, directory.resolve("group-" + id), groups.get(id),
+                Math.max(1, configuration.identity() ^ id));
+        }
+    }
+
+    private void restore(final int memberId, final Path directory, final BackupFile.Part backup, final long identity)
+        throws IOException
+    {
+        final Configuration members = configuration.withIdentity(identity)
+            .withRulesVersion(BackupFile.membersOf(backup.manifest()).rulesVersion());
+        final byte[] encoded = new byte[members.encodedLength()];
+        members.encode(new UnsafeBuffer(encoded), 0);
+        final SnapshotManifest manifest = backup.manifest().withMembers(encoded);
         try (FileStorage storage = FileStorage.open(directory);
             FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));
             MemberDirectory member = MemberDirectory.open(
@@ -151,8 +161,8 @@ public final class ClusterRestore
             try
             {
                 member.hardState().store(manifest.term() + SKIPPED_TERMS, 0);
-                member.cluster().identity(configuration.identity());
-                SnapshotStart.reconcile(fill(snapshots), member.log());
+                member.cluster().identity(identity);
+                SnapshotStart.reconcile(fill(snapshots, backup, manifest), member.log());
                 member.log().close();
                 member.doubt().clear();
             }
@@ -165,13 +175,14 @@ public final class ClusterRestore
     }
 
     /** Stores the backup as a received snapshot. */
-    private SnapshotStore fill(final FileStorage storage) throws IOException
+    private static SnapshotStore fill(
+        final FileStorage storage, final BackupFile.Part backup, final SnapshotManifest manifest) throws IOException
     {
         final SnapshotStore store = SnapshotStore.open(storage, new SnapshotConfig(
             manifest.clusterId(), manifest.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
             SnapshotConfig.RETENTION_DEFAULT));
         final SnapshotOutput output = store.receive(manifest);
-        try (InputStream in = open(backup))
+        try (InputStream in = backup.open())
         {
             final BackupReader reader = new BackupReader(in);
             for (DirectBuffer chunk = reader.next(); null != chunk; chunk = reader.next())
@@ -182,7 +193,7 @@ public final class ClusterRestore
                 }
                 if (!output.put(chunk, 0, chunk.capacity()))
                 {
-                    throw new StorageException(backup + " has changed while it was read");
+                    throw new StorageException(backup.file() + " has changed while it was read");
                 }
             }
         }

@@ -2,8 +2,10 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.options.Output;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -72,15 +74,17 @@ public final class RestoreCommand implements Callable<Integer>
             made.put(wanted.getKey().toString(), wanted.getValue().toString());
         }
         final String name = Output.hex(restore.configuration().identity());
-        final StringBuilder text = new StringBuilder("cluster " + name + " begins with the state at index " +
-            restore.manifest().index() + ":");
+        final List<SnapshotManifest> groups = restore.manifests();
+        final StringBuilder text = new StringBuilder("cluster " + name + " begins with the state " +
+            (1 == groups.size() ? "at index " + groups.getFirst().index() + ":" :
+            "of " + groups.size() + " groups. Set ukehi.groups=" + groups.size() + " for:"));
         made.forEach((id, path) -> text.append("\n  member ").append(id).append(": ").append(path));
         if (null != member && null == identity && restore.configuration().members().length > 1)
         {
             text.append("\nOn the machines of the other members, add --identity ").append(name);
         }
         output.print(text.toString(),
-            "clusterIdentity", name, "index", restore.manifest().index(), "directories", made);
+            "clusterIdentity", name, "index", groups.getFirst().index(), "groups", groups.size(), "directories", made);
         return 0;
     }
 

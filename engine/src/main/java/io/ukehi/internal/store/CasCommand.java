@@ -4,6 +4,7 @@ import io.ukehi.internal.options.Arguments;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.ClusterOptions;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,7 +44,7 @@ public final class CasCommand extends ClusterCommand
         final byte[] keyBytes = StoreInput.key(key);
         final byte[] expectedBytes = expectation.isAbsent ? null : Arguments.bytes(expectation.expected);
         final byte[] valueBytes = StoreInput.value(value);
-        return cluster.withStore(keyBytes, store ->
+        return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
             final boolean isDone = store.cas(keyBytes, expectedBytes, valueBytes);
             output.print(isDone ? "stored" : "not stored: the present value is another one", "isStored", isDone);

@@ -2,10 +2,7 @@ package io.ukehi.internal.store;
 
 import io.ukehi.internal.options.Arguments;
 import io.ukehi.internal.options.ClusterOptions;
-import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +17,6 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class ExportCommand implements Callable<Integer>
 {
-    /** As many of the longest values fit into this process's memory. */
-    private static final int PAGE = 100;
-
     @Mixin
     private ClusterOptions cluster;
 
@@ -32,28 +26,16 @@ public final class ExportCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final byte[] prefixBytes = Arguments.bytes(prefix);
-        return cluster.withReader(store -> print(store, prefixBytes));
-    }
-
-    private static int print(final KvClient store, final byte[] prefix)
-    {
-        byte[] last = null;
-        List<KvEntry> page;
-        do
+        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), false))
         {
-            // From the second page on, the first entry is the last one of the page before, if it still exists.
-            page = store.scanLasting(last, null, prefix, PAGE);
-            for (final KvEntry entry : page)
+            for (KvEntry entry = scan.next(); null != entry && !System.out.checkError(); entry = scan.next())
             {
-                if (!Arrays.equals(last, entry.key()) && !entry.isLock())
+                if (!entry.isLock())
                 {
                     Terminal.print(ScanFormat.pair(entry.key(), entry.value()));
                 }
             }
-            last = page.isEmpty() ? last : page.getLast().key();
         }
-        while (PAGE == page.size() && !System.out.checkError());
         return 0;
     }
 }

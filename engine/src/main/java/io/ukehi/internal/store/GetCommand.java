@@ -57,9 +57,8 @@ public final class GetCommand extends ClusterCommand
         final Consistency kind = parse();
         final long maxLagNs = maxLagNs();
         final byte[] keyBytes = StoreInput.key(key);
-        try (UkehiClient client = UkehiClient.openForQueries(cluster.contextOf(List.of(keyBytes))))
+        return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final KvClient store = new KvClient(client);
             final boolean isAnyAgeGood = null == maxLag && Consistency.STALE == kind;
             byte[] value = isAnyAgeGood ? getStale(store, keyBytes) : store.consistency(kind, maxLagNs).get(keyBytes);
             // A new member without a leader has no values. Each read asks the next connected member.
@@ -83,7 +82,7 @@ public final class GetCommand extends ClusterCommand
             }
             if (isTtl)
             {
-                printTtl(store.expiryNs(keyBytes));
+                printTtl(client, store.expiryNs(keyBytes));
                 return 0;
             }
             if (output.isJson())
@@ -101,15 +100,27 @@ public final class GetCommand extends ClusterCommand
                 System.out.println();
             }
             return 0;
-        }
+        });
     }
 
-    /** Cluster time is close to the time of day. */
-    private void printTtl(final long expiryNs)
+    private void printTtl(final UkehiClient client, final long expiryNs)
     {
-        final long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(expiryNs) - System.currentTimeMillis());
+        final long leftMs = 0 == expiryNs ? 0 : Math.max(0, TimeUnit.NANOSECONDS.toMillis(expiryNs - nowNs(client)));
         output.print(0 == expiryNs ? "never" : (leftMs + 999) / 1000 + "s",
             "key", key, "ttlMs", 0 == expiryNs ? null : leftMs);
+    }
+
+    /** Keys expire by the leader's cluster time. This machine's clock may be wrong. */
+    private long nowNs(final UkehiClient client)
+    {
+        final int leaderId = client.status(client.readMemberId(), cluster.timeoutNs()).leaderId();
+        final long clusterTimeNs = leaderId > 0 ? client.status(leaderId, cluster.timeoutNs()).clusterTimeNs() : 0;
+        if (0 != clusterTimeNs)
+        {
+            return clusterTimeNs;
+        }
+        System.err.println("ukehi: no leader tells the cluster's time, so this is by the clock of this machine");
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
     }
 
     private long maxLagNs()

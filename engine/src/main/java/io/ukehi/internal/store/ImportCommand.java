@@ -1,9 +1,12 @@
 package io.ukehi.internal.store;
 
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
+import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.options.ClusterCommand;
+import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.internal.store.ImportReader.Entry;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
@@ -17,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
 
@@ -24,7 +29,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "import",
     description = "Stores keys and values from standard input: JSON objects, one a line, as \"ukehi export\" and " +
-        "\"ukehi scan --format json\" print them. Replaces values, but no locks. You may repeat it after a failure.",
+        "\"ukehi scan --format json\" print them. Replaces values, but no locks. You may repeat it after a failure. " +
+        "Exit code 4 if it is unknown whether some values are stored.",
     mixinStandardHelpOptions = true)
 public final class ImportCommand extends ClusterCommand
 {
@@ -37,8 +43,8 @@ public final class ImportCommand extends ClusterCommand
     private final KvReplyDecoder reply = new KvReplyDecoder();
     private final List<Entry> batch = new ArrayList<>();
     private long storedCount;
-    /** Whether the store may have values that are not counted. */
-    private boolean isInDoubt;
+    /** Entries that were sent, and may be stored although they are not counted. */
+    private final Set<Entry> unknown = new HashSet<>();
 
     @Override
     public Integer call()
@@ -50,8 +56,10 @@ public final class ImportCommand extends ClusterCommand
         catch (final IOException | IllegalStateException | IllegalArgumentException | UkehiClientException |
             KvException ex)
         {
-            throw new IllegalStateException(ex.getMessage() + ". " + storedCount + " values are stored" +
-                (isInDoubt ? ", and perhaps some more" : "") + "; you may repeat the whole import", ex);
+            final boolean isInDoubt = !unknown.isEmpty() || ex instanceof OutcomeUnknownException;
+            System.err.println("ukehi: " + ex.getMessage() + ". " + storedCount + " values are stored" +
+                (isInDoubt ? ", and perhaps some more" : "") + "; you may repeat the whole import");
+            return isInDoubt ? ClusterOptions.EXIT_UNKNOWN : 1;
         }
         output.print("stored " + storedCount + " values", "count", storedCount);
         return 0;
@@ -61,17 +69,26 @@ public final class ImportCommand extends ClusterCommand
     {
         // The first lines come before the connection: they may take long, and a session would expire meanwhile.
         boolean isEnded = readBatch(in);
-        if (!batch.isEmpty())
+        final List<ClientContext> contexts = batch.isEmpty() ? List.of() : cluster.contexts();
+        final UkehiClient[] clients = new UkehiClient[contexts.size()];
+        try
         {
-            try (UkehiClient client = UkehiClient.connect(cluster.context()))
+            while (!batch.isEmpty())
             {
-                final KvClient store = new KvClient(client);
-                while (!batch.isEmpty())
-                {
-                    storeBatch(client, store);
-                    isEnded = isEnded || readBatch(in);
-                }
+                batch.stream().collect(Collectors.groupingBy(entry -> cluster.indexOf(entry.key())))
+                    .forEach((group, entries) ->
+                    {
+                        clients[group] =
+                            null == clients[group] ? UkehiClient.connect(contexts.get(group)) : clients[group];
+                        store(clients[group], entries);
+                    });
+                batch.clear();
+                isEnded = isEnded || readBatch(in);
             }
+        }
+        finally
+        {
+            CloseHelper.closeAll(clients);
         }
     }
 
@@ -96,14 +113,14 @@ public final class ImportCommand extends ClusterCommand
      * Sends the entries as new ones, without waiting for each. Those that are not new, or that expire, follow one by
      * one, in their order.
      */
-    private void storeBatch(final UkehiClient client, final KvClient store)
+    private void store(final UkehiClient client, final List<Entry> entries)
     {
+        final KvClient store = new KvClient(client);
         final Set<Entry> others = new HashSet<>();
         final Set<ByteBuffer> keys = new HashSet<>();
         final List<Entry> sent = new ArrayList<>();
         final int[] answered = {0};
-        isInDoubt = true;
-        for (final Entry entry : batch)
+        for (final Entry entry : entries)
         {
             // A later entry of a key must not overtake an earlier one.
             long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
@@ -118,9 +135,8 @@ public final class ImportCommand extends ClusterCommand
         {
             poll(client, sent, answered, others);
         }
-        storedCount += batch.size() - others.size();
-        batch.retainAll(others);
-        for (final Entry entry : batch)
+        storedCount += entries.size() - others.size();
+        for (final Entry entry : entries.stream().filter(others::contains).toList())
         {
             final long version = 0 == entry.ttlNs() ? store.putUnlessLock(entry.key(), entry.value()) :
                 PutCommand.putUnlessLock(store, entry.key(), entry.value(), entry.ttlNs());
@@ -129,10 +145,9 @@ public final class ImportCommand extends ClusterCommand
                 throw new IllegalStateException("line " + entry.line() + ": there is a lock under this key. Break it " +
                     "with \"ukehi delete\", or remove the line");
             }
+            unknown.remove(entry);
             storedCount++;
         }
-        isInDoubt = false;
-        batch.clear();
     }
 
     private long offer(final UkehiClient client, final Entry entry)
@@ -150,6 +165,10 @@ public final class ImportCommand extends ClusterCommand
         client.poll((id, outcome, code, index, token, buffer, offset, length) ->
         {
             final Entry entry = sent.get(answered[0]++);
+            if (Outcome.UNKNOWN == outcome)
+            {
+                unknown.add(entry);
+            }
             if (Outcome.COMMITTED != outcome || !reply.wrap(buffer, offset, length) || KvStatus.OK != reply.status())
             {
                 others.add(entry);

@@ -7,12 +7,16 @@ import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.kv.KvTransactionResult;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ukehi put KEY VALUE}. */
-@Command(name = "put", description = "Stores a value under a key.", mixinStandardHelpOptions = true)
+@Command(
+    name = "put",
+    description = "Stores a value under a key. Exit code 1 if it is not stored, 4 if that is unknown.",
+    mixinStandardHelpOptions = true)
 public final class PutCommand extends ClusterCommand
 {
     @Parameters(index = "0", paramLabel = "KEY")
@@ -30,7 +34,7 @@ public final class PutCommand extends ClusterCommand
     {
         final byte[] keyBytes = StoreInput.key(key);
         final byte[] valueBytes = StoreInput.value(value);
-        return cluster.withStore(keyBytes, store ->
+        return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
             final long version = null == ttlNs ?
                 store.putUnlessLock(keyBytes, valueBytes) : putUnlessLock(store, keyBytes, valueBytes, ttlNs);

@@ -84,7 +84,14 @@ enum ScanFormat
         return utf8(index + "\t" + time + '\t' + text(command) + '\n');
     }
 
-    /** A line of text or with an object, with a position as its first field. */
+    /** A line of text or with an object, with the id of a group as its first field. */
+    static byte[] grouped(final int groupId, final boolean isJson, final byte[] line)
+    {
+        final String text = new String(line, StandardCharsets.UTF_8);
+        return utf8(isJson ? "{\"groupId\":" + groupId + "," + text.substring(1) : groupId + "\t" + text);
+    }
+
+    /** The same with a position. */
     static byte[] positioned(final Position position, final boolean isJson, final byte[] line)
     {
         final String text = new String(line, StandardCharsets.UTF_8);

@@ -55,7 +55,7 @@ public final class TransactionCommand extends ClusterCommand
     {
         final List<String> conditions = new ArrayList<>();
         final KvTransaction transaction = read(conditions);
-        return cluster.withStore(keys(), store ->
+        return cluster.withStore(keys(), (client, store) ->
         {
             final KvTransactionResult result = store.commit(transaction);
             if (result.isDone())

@@ -99,14 +99,15 @@ class BackupReaderTest
         for (int i = 0; i < 50; i++)
         {
             final byte[] other = Arrays.copyOf(backup, 0 == i ? backup.length + 1 : random.nextInt(backup.length));
-            assertThrows(SnapshotException.class, () -> BackupFile.store(reader(other), file));
+            assertThrows(SnapshotException.class,
+                () -> BackupFile.store(file, 1, g -> new ByteArrayInputStream(other)));
         }
         assertEquals("an earlier one", Files.readString(file));
         try (var files = Files.list(directory))
         {
             assertEquals(2, files.count(), "no unfinished file is left");
         }
-        BackupFile.store(reader(backup), file);
+        BackupFile.store(file, 1, g -> new ByteArrayInputStream(backup));
         assertArrayEquals(backup, Files.readAllBytes(file));
     }
 

@@ -1,0 +1,101 @@
+package io.ukehi.internal.options;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.Settings;
+import io.ukehi.internal.SettingsFile;
+import io.ukehi.internal.http.HttpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.agrona.Strings;
+
+/**
+ * The settings of the member on this machine, so that commands find its cluster without options. They come from where
+ * the package's service takes them, in the same order: properties, the environment, {@code /etc/default/ukehi}, and
+ * the file of settings.
+ */
+public final class LocalMember
+{
+    /** Names a file of settings other than the package's. */
+    private static final String CONFIG_PROP_NAME = "ukehi.config";
+    private static final Path CONFIG = Path.of("/etc/ukehi/node.properties");
+    private static final Path VARIABLES = Path.of("/etc/default/ukehi");
+
+    /** By the names of their variables. */
+    private final Map<String, String> values = new HashMap<>();
+    private final List<NodeAddress> members;
+
+    LocalMember(final Map<String, String> environment, final List<Path> files) throws IOException
+    {
+        for (final Path file : files)
+        {
+            // The values of systemd's variables may stand in quotes.
+            SettingsFile.read(file).properties().forEach((name, value) -> values.put(
+                Settings.environmentName(name.toString()), value.toString().replaceFirst("^([\"'])(.*)\\1$", "$2")));
+        }
+        values.putAll(environment);
+        members = NodeAddress.parse(get("ukehi.members", ""), new ArrayList<>());
+    }
+
+    static LocalMember find()
+    {
+        final String named = System.getProperty(
+            CONFIG_PROP_NAME, System.getenv(Settings.environmentName(CONFIG_PROP_NAME)));
+        try
+        {
+            return new LocalMember(System.getenv(), Strings.isEmpty(named) ?
+                Stream.of(CONFIG, VARIABLES).filter(Files::isReadable).toList() : List.of(Path.of(named)));
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException("cannot read the settings of this machine's member: " + ex, ex);
+        }
+    }
+
+    /** The value of a member's setting. */
+    public String get(final String property, final String fallback)
+    {
+        return System.getProperty(property, values.getOrDefault(Settings.environmentName(property), fallback)).strip();
+    }
+
+    /** Lets a client use this member's cluster. Returns false if there is no member here. */
+    boolean applyTo(final ClientContext context)
+    {
+        // The package installs a sample, whose hosts do not exist.
+        if (members.stream().allMatch(member -> new InetSocketAddress(member.host(), 0).isUnresolved()))
+        {
+            return false;
+        }
+        context.endpoints(members.stream().map(member -> member.id() + "=" + member.clientEndpoint())
+            .collect(Collectors.joining(",")));
+        if (ClientContext.CLUSTER_ID_DEFAULT == context.clusterId())
+        {
+            context.clusterId(Long.decode(get("ukehi.cluster.id", "1")));
+        }
+        if (ClientContext.GROUP_ID_DEFAULT == context.groupId())
+        {
+            context.groupId(Integer.decode(get("ukehi.group.id", "0")));
+        }
+        return true;
+    }
+
+    /** Where a member answers HTTP: at its client port, unless it is this machine's member, whose settings say it. */
+    public InetSocketAddress httpAddress(final int memberId, final String host, final int clientPort)
+    {
+        final boolean isOwn = get("ukehi.member.id", "").equals(Integer.toString(memberId)) && members.stream()
+            .anyMatch(member -> member.id() == memberId && member.clientEndpoint().equals(host + ":" + clientPort));
+        final String setting = get("ukehi.http.endpoint", "localhost");
+        final InetSocketAddress own =
+            isOwn && !HttpAddress.OFF.equals(setting) ? HttpAddress.parse(setting, clientPort) : null;
+        return null == own || own.isUnresolved() || own.getAddress().isAnyLocalAddress() ?
+            InetSocketAddress.createUnresolved(host, null == own ? clientPort : own.getPort()) : own;
+    }
+}
