@@ -249,6 +249,20 @@ public final class NodeContext extends StorageSettings
         return !Strings.isEmpty(httpEndpoint()) && !HttpAddress.OFF.equalsIgnoreCase(httpEndpoint());
     }
 
+    public static final String HTTP_HOSTS_PROP_NAME = "ukehi.http.hosts";
+    static final Setting<String> HTTP_HOSTS = ALL.text(HTTP_HOSTS_PROP_NAME, null);
+
+    /** Host names under which a proxy offers the HTTP endpoint, separated by commas. */
+    public NodeContext httpHosts(final String value)
+    {
+        return set(HTTP_HOSTS, value);
+    }
+
+    public String httpHosts()
+    {
+        return settings.get(HTTP_HOSTS);
+    }
+
     public static final String HTTP_TOKEN_PROP_NAME = "ukehi.http.token";
     static final Setting<String> HTTP_TOKEN = ALL.text(HTTP_TOKEN_PROP_NAME, null);
 

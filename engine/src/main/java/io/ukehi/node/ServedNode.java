@@ -8,6 +8,7 @@ import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.http.DirectorySpace;
+import io.ukehi.internal.http.HttpAccess;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.HttpToken;
@@ -126,7 +127,8 @@ final class ServedNode implements ServedMember
         try
         {
             return new HttpEndpoint(
-                address, member, HttpToken.read(context.httpToken(), new ArrayList<>()),
+                address, member,
+                HttpAccess.of(HttpToken.read(context.httpToken(), new ArrayList<>()), context.httpHosts()),
                 "ukehi-node-" + context.memberId() + "-http");
         }
         catch (final IOException ex)
@@ -339,6 +341,9 @@ final class ServedNode implements ServedMember
         final NodeAgent agent = parts.agent;
         if (null != agent)
         {
+            final Configuration members = agent.events.configuration;
+            metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
+                Map.of(hex(members.identity()), (double)members.voters().length));
             metrics.histogram("ukehi_commit_duration_seconds",
                 "Time in which this leader committed commands", agent.commitTimes());
         }

@@ -33,39 +33,38 @@ final class Administration
 
     private final ServedMember member;
     private final Backups backups;
-    private final byte[] token;
+    private final HttpAccess access;
 
-    /** @param token null if operators may do nothing here. */
-    Administration(final ServedMember member, final String token)
+    Administration(final ServedMember member, final HttpAccess access)
     {
         this.member = member;
         this.backups = new Backups(member);
-        this.token = null == token ? null : token.getBytes(StandardCharsets.UTF_8);
+        this.access = access;
     }
 
     boolean isOn()
     {
-        return null != token;
+        return null != access.token();
     }
 
     /** @param path that begins with {@link #PATH}. */
     Answer answer(final HttpExchange exchange, final String path) throws InterruptedException
     {
         final Headers headers = exchange.getRequestHeaders();
-        final String origin = headers.getFirst("Origin");
         if (!isOn())
         {
             return Answer.text(Answer.FORBIDDEN, "administration is off: this member has no token");
         }
-        if (null != origin && !origin.equals("http://" + headers.getFirst("Host")) &&
-            !origin.equals("https://" + headers.getFirst("Host")))
+        if (access.isForeign(headers))
         {
-            return Answer.text(Answer.FORBIDDEN, "a page of another origin may not do this");
+            return Answer.text(Answer.FORBIDDEN,
+                "a page of another origin may not do this. Behind a proxy, add its name to ukehi.http.hosts");
         }
         final String given = headers.getFirst("Authorization");
         // Takes as long for a wrong token as for the right one.
         if (null == given || !given.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) ||
-            !MessageDigest.isEqual(token, given.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8)))
+            !MessageDigest.isEqual(access.token().getBytes(StandardCharsets.UTF_8),
+            given.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8)))
         {
             exchange.getResponseHeaders().set("WWW-Authenticate", SCHEME + "realm=\"ukehi\"");
             return Answer.text(Answer.UNAUTHORIZED, "the token is missing or wrong");

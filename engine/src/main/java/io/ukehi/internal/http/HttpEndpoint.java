@@ -55,21 +55,21 @@ public final class HttpEndpoint implements AutoCloseable
      *
      * @param address to listen at.
      * @param member  what to serve.
-     * @param token   that operators' requests must have; null to refuse them all.
+     * @param access  says which requests to accept.
      * @param name    of the threads.
      * @throws IOException if the address cannot be used, for example because another process has the port.
      */
     public HttpEndpoint(
-        final InetSocketAddress address, final ServedMember member, final String token, final String name)
+        final InetSocketAddress address, final ServedMember member, final HttpAccess access, final String name)
         throws IOException
     {
-        this(address, member, token, name, MAX_REQUEST_NS);
+        this(address, member, access, name, MAX_REQUEST_NS);
     }
 
     HttpEndpoint(
         final InetSocketAddress address,
         final ServedMember member,
-        final String token,
+        final HttpAccess access,
         final String name,
         final long maxRequestNs)
         throws IOException
@@ -88,7 +88,7 @@ public final class HttpEndpoint implements AutoCloseable
         fetchers = new ThreadPoolExecutor(
             0, FETCHERS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads,
             new ThreadPoolExecutor.CallerRunsPolicy());
-        handler = new MemberHandler(address, member, token, fetchers);
+        handler = new MemberHandler(address, member, access, fetchers);
         deadlines = new ScheduledThreadPoolExecutor(1, threads);
         deadlines.setRemoveOnCancelPolicy(true);
         server.setExecutor(request -> workers.execute(() -> runInTime(request)));

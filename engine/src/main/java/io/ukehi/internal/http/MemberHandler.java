@@ -6,14 +6,13 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Finds the answer to a request. */
 final class MemberHandler
 {
-    /** Names by which a client may ask; null if any name will do. */
-    private final Set<String> hosts;
+    private final InetSocketAddress address;
+    private final HttpAccess access;
     private final ServedMember member;
     private final Administration administration;
     private final Overview overview;
@@ -22,13 +21,13 @@ final class MemberHandler
 
     /** The parameters are those of {@link HttpEndpoint}; {@code fetchers} runs requests to other members. */
     MemberHandler(
-        final InetSocketAddress address, final ServedMember member, final String token, final Executor fetchers)
+        final InetSocketAddress address, final ServedMember member, final HttpAccess access, final Executor fetchers)
     {
-        this(address, member, StatusRequest.PATH, token, fetchers);
+        this(address, member, StatusRequest.PATH, access, fetchers);
         for (final ServedMember group : member.groups())
         {
             groups.add(new MemberHandler(address, group, StatusRequest.prefixOf(groups.size()) + StatusRequest.PATH,
-                token, fetchers));
+                access, fetchers));
         }
     }
 
@@ -36,22 +35,23 @@ final class MemberHandler
         final InetSocketAddress address,
         final ServedMember member,
         final String statusPath,
-        final String token,
+        final HttpAccess access,
         final Executor fetchers)
     {
-        this.hosts = address.getAddress().isLoopbackAddress() ? Set.copyOf(List.of(
-            "localhost", "127.0.0.1", "[::1]", address.getHostString(), address.getAddress().getHostAddress())) : null;
+        this.address = address;
+        this.access = access;
         this.member = member;
-        this.administration = new Administration(member, token);
+        this.administration = new Administration(member, access);
         this.overview = new Overview(member, statusPath, fetchers);
     }
 
     Answer answer(final HttpExchange exchange) throws IOException
     {
         final String path = exchange.getRequestURI().getPath();
-        if (isForged(exchange))
+        if (access.isForged(exchange.getRequestHeaders(), address))
         {
-            return Answer.text(Answer.MISDIRECTED, "this endpoint is for this machine: ask for localhost");
+            return Answer.text(Answer.MISDIRECTED,
+                "this endpoint is for this machine: ask for localhost, or add a proxy's name to ukehi.http.hosts");
         }
         final int groupId = groups.isEmpty() ? ServedGroups.NONE : ServedGroups.idOf(path);
         if (groupId >= groups.size())
@@ -77,16 +77,6 @@ final class MemberHandler
         {
             return Answer.text(Answer.UNAVAILABLE, "the request has taken too long");
         }
-    }
-
-    /**
-     * Whether a page from elsewhere may be asking through a name of its own that leads to loopback (DNS rebinding). Its
-     * browser would let it read the answer.
-     */
-    private boolean isForged(final HttpExchange exchange)
-    {
-        final String host = exchange.getRequestHeaders().getFirst("Host");
-        return null != hosts && null != host && !hosts.contains(host.replaceFirst(":[0-9]*$", ""));
     }
 
     private static Answer notAllowed(final HttpExchange exchange, final String methods)

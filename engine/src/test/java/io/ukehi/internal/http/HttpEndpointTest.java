@@ -36,6 +36,7 @@ class HttpEndpointTest
 {
     private static final long MAX_REQUEST_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final String TOKEN = "a token of a test";
+    private static final HttpAccess ACCESS = HttpAccess.of(TOKEN, "a.example, https://Ukehi.example:8443/x/");
 
     private final FakeMember member = new FakeMember();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -45,7 +46,7 @@ class HttpEndpointTest
     void open() throws IOException
     {
         endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, TOKEN, "test-http", MAX_REQUEST_NS);
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS, "test-http", MAX_REQUEST_NS);
     }
 
     @AfterEach
@@ -202,7 +203,7 @@ class HttpEndpointTest
     void shouldGiveABackupMoreTimeThanAnotherRequest() throws Exception
     {
         endpoint.close();
-        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, TOKEN,
+        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS,
             "test-http", TimeUnit.SECONDS.toNanos(2));
         final int length = 6 * 1024 * 1024;
         final Content content = serve(length, length / 3);
@@ -253,12 +254,34 @@ class HttpEndpointTest
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ukehi.example,  https://ukehi.example:8443, cross-site,  200",
+        "UKEHI.example., https://ukehi.example,      none,        200",
+        "localhost:9101, http://a.example,           none,        200",
+        "localhost:9101, https://unnamed.example,    same-origin, 200",
+        "localhost:9101, https://unnamed.example,    same-site,   403",
+        "a.example,      http://a.example.org,       cross-site,  403",
+        "other.example,  http://other.example,       same-origin, 421"})
+    void shouldWorkBehindAProxy(final String host, final String origin, final String site, final int code)
+        throws Exception
+    {
+        try (Socket socket = connect())
+        {
+            send(socket, "POST /admin/step-down HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin +
+                "\r\nSec-Fetch-Site: " + site + "\r\nX-Forwarded-Host: localhost\r\nAuthorization: Bearer " + TOKEN +
+                "\r\nContent-Length: 0\r\n\r\n");
+            assertEquals(code, Integer.parseInt(firstLine(socket).split(" ")[1]));
+        }
+    }
+
     @Test
     void shouldRefuseEveryOperatorWhenThereIsNoToken() throws Exception
     {
         endpoint.close();
         endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, null, "test-http");
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member,
+            HttpAccess.of(null, null), "test-http");
         assertEquals(403, ask("POST", "/admin/step-down", "Authorization", "Bearer null").statusCode());
         assertEquals(List.of(), member.requests);
     }
@@ -335,7 +358,8 @@ class HttpEndpointTest
     void shouldFailWhenThePortIsTaken()
     {
         assertThrows(BindException.class, () -> new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.port()), member, null, "second"));
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.port()), member,
+            HttpAccess.of(null, null), "second"));
     }
 
     @Test
@@ -345,7 +369,8 @@ class HttpEndpointTest
         ask("GET", "/health/live");
         endpoint.close();
         endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), member, null, "second");
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), member,
+            HttpAccess.of(null, null), "second");
         assertEquals(200, ask("GET", "/health/live").statusCode());
     }
 
@@ -363,7 +388,7 @@ class HttpEndpointTest
     void shouldAnswerProbesWhileOtherRequestsAreUnfinished(final String unfinished) throws Exception
     {
         endpoint.close();
-        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, TOKEN,
+        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS,
             "test-http", TimeUnit.HOURS.toNanos(1));
         final List<Socket> sockets = new ArrayList<>();
         try
