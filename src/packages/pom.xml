@@ -72,6 +72,9 @@
                         <configuration>
                             <controlDir>${project.basedir}/deb</controlDir>
                             <deb>${project.build.directory}/ukehi_${project.version}_all.deb</deb>
+                            <!-- apt installs a package only if its version is higher than the installed one. -->
+                            <snapshotExpand>true</snapshotExpand>
+                            <snapshotTemplate>SNAPSHOT.[yyyyMMddHHmmss]</snapshotTemplate>
                             <attach>false</attach>
                             <skipPOMs>false</skipPOMs>
                             <dataSet>
