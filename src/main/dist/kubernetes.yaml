@@ -8,9 +8,9 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {app: ukehi}
+  # Clients use 9101 with UDP. That port is open but not listed: "kubectl apply" confuses two entries with one number.
   ports:
     - {name: peers, port: 9001, protocol: UDP}
-    - {name: clients, port: 9101, protocol: UDP}
     - {name: http, port: 9101, protocol: TCP}
 ---
 apiVersion: policy/v1
@@ -55,12 +55,11 @@ spec:
             - {name: UKEHI_HTTP_ENDPOINT, value: 0.0.0.0}
           ports:
             - {name: peers, containerPort: 9001, protocol: UDP}
-            - {name: clients, containerPort: 9101, protocol: UDP}
             - {name: http, containerPort: 9101, protocol: TCP}
           # Reading a long log can take minutes.
-          startupProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 5, failureThreshold: 360}
-          livenessProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 10, timeoutSeconds: 5}
-          readinessProbe: {httpGet: {path: /health/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
+          startupProbe: {httpGet: {path: /health/live, port: 9101}, periodSeconds: 5, failureThreshold: 360}
+          livenessProbe: {httpGet: {path: /health/live, port: 9101}, periodSeconds: 10, timeoutSeconds: 5}
+          readinessProbe: {httpGet: {path: /health/ready, port: 9101}, periodSeconds: 5, timeoutSeconds: 5}
           resources:
             requests: {cpu: "2", memory: 2Gi}
             limits: {memory: 2Gi}

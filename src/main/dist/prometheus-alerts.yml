@@ -1,4 +1,5 @@
-# Alert rules for Prometheus. They expect a job "ukehi" with the HTTP endpoints of a cluster's members:
+# Alert rules for Prometheus. A job may have any name and several clusters: each has its own label "identity" in
+# ukehi_voters. The page that each alert names says what to do.
 #
 #   scrape_configs:
 #     - job_name: ukehi
@@ -8,65 +9,116 @@ groups:
   - name: ukehi
     rules:
       - alert: UkehiNoLeader
-        expr: max by (job) (ukehi_leader_id) <= 0
+        # A member without an identity waits to be added to a cluster. Older versions have no ukehi_voters.
+        expr: >-
+          max by (job, cluster, identity, group) (
+            ukehi_leader_id * on (job, instance, group) group_left (identity) (ukehi_voters >= bool 0)
+            or on (job, instance, group) ukehi_leader_id) <= 0
+          unless on (job, identity) ukehi_voters{identity="0000000000000000"}
         for: 10s
         labels: {severity: critical}
-        annotations: {summary: "No member of {{ $labels.job }} knows a leader: commands wait"}
+        annotations:
+          summary: "No member of cluster {{ $labels.identity }} in {{ $labels.job }} knows a leader: commands wait"
+          runbook: monitoring.md#alerts
       - alert: UkehiMemberDown
-        expr: up{job="ukehi"} == 0
+        expr: >-
+          up{job="ukehi"} == 0 or up{app="ukehi"} == 0
+          or up == 0 and on (job, instance) last_over_time(ukehi_term[1d])
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} does not answer"}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          runbook: monitoring.md#alerts
+      - alert: UkehiMemberMissing
+        # A pod that is gone is no target either.
+        expr: >-
+          count by (job, identity, group) (ukehi_voters{identity!="0000000000000000"})
+          < max by (job, identity, group) (ukehi_voters)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only {{ $value }} members of cluster {{ $labels.identity }} in {{ $labels.job }} answer"
+          runbook: monitoring.md#alerts
       - alert: UkehiMemberBehind
         expr: ukehi_leader_commit_index - ukehi_applied_index > 10000
         for: 1m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} is {{ $value }} entries behind the leader"}
+        annotations:
+          summary: "{{ $labels.instance }} is {{ $value }} entries behind the leader"
+          runbook: monitoring.md#alerts
       - alert: UkehiMemberInDoubt
         expr: ukehi_doubtful_index > 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} may have lost acknowledged entries, and does not vote"}
+        annotations:
+          summary: "{{ $labels.instance }} may have lost acknowledged entries, and does not vote"
+          runbook: monitoring.md#alerts
       - alert: UkehiDamage
         expr: ukehi_damaged_index > 0
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} has a damaged entry that the others have not repaired"}
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged entry that the others have not repaired"
+          runbook: monitoring.md#alerts
       - alert: UkehiErrors
         # A kind of error has no series before it happens, and increase() does not count the first value of a series.
         expr: increase(ukehi_errors_total[5m]) > 0 or (ukehi_errors_total unless ukehi_errors_total offset 5m) > 0
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} reports errors of kind {{ $labels.kind }}: see its log"}
+        annotations:
+          summary: "{{ $labels.instance }} reports errors of kind {{ $labels.kind }}: see its log"
+          runbook: monitoring.md#alerts
       - alert: UkehiRepeatedElections
-        expr: sum by (job) (increase(ukehi_elections_total[10m])) > 5
+        # For each member and group: in a rolling restart, each stands once or twice.
+        expr: increase(ukehi_elections_total[10m]) > 3
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.job }} elects leaders again and again"}
+        annotations:
+          summary: "{{ $labels.instance }} stands for election again and again"
+          runbook: monitoring.md#alerts
+      - alert: UkehiStoreNearlyFull
+        expr: ukehi_state_size_bytes / (ukehi_state_limit_bytes > 0) > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
+          runbook: monitoring.md#alerts
       - alert: UkehiDiskNearlyFull
         expr: ukehi_disk_free_bytes / ukehi_disk_size_bytes < 0.1
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
+          runbook: monitoring.md#alerts
       - alert: UkehiSharedMemoryNearlyFull
         expr: ukehi_shared_memory_free_bytes / ukehi_shared_memory_size_bytes < 0.1
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} ends when its shared memory is full"}
+        annotations:
+          summary: "{{ $labels.instance }} ends when its shared memory is full"
+          runbook: monitoring.md#alerts
       - alert: UkehiSlowDisk
         expr: histogram_quantile(0.99, rate(ukehi_force_duration_seconds_bucket[5m])) > 0.05
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to force"}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to force"
+          runbook: monitoring.md#alerts
       - alert: UkehiSlowCommits
         expr: histogram_quantile(0.99, rate(ukehi_commit_duration_seconds_bucket[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to commit"}
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to commit"
+          runbook: monitoring.md#alerts
       - alert: UkehiPausedProcess
         expr: rate(ukehi_duty_cycles_late_total[5m]) > 0.1
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} is often paused: too little processor time, or slow commands"}
+        annotations:
+          summary: "{{ $labels.instance }} is often paused: too little processor time, or slow commands"
+          runbook: monitoring.md#alerts
       - alert: UkehiClientsRefused
         expr: increase(ukehi_clients_disconnected_total{reason="session_limit"}[5m]) > 0
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} refuses clients: see ukehi.session.limit"}
+        annotations:
+          summary: "{{ $labels.instance }} refuses clients: see ukehi.session.limit"
+          runbook: monitoring.md#alerts

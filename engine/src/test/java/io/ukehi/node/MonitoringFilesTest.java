@@ -2,12 +2,15 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.example.Manual;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.json.JSONObject;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The expressions of the alert rules and the dashboard find what a member really serves. */
 @Tag("cluster")
@@ -32,11 +35,12 @@ class MonitoringFilesTest
     private static final Pattern MATCHER = Pattern.compile("([a-z_]+)(=~?)\"([^\"]*)\"");
     private static final Pattern GROUPING = Pattern.compile("\\bby \\(([^)]*)\\)");
     /** Prometheus adds these itself. */
-    private static final Set<String> ADDED_LABELS = Set.of("job", "instance");
+    private static final Set<String> ADDED_LABELS = Set.of("job", "instance", "app");
 
     private static List<String> alerts()
     {
-        return Pattern.compile("(?m)^ +expr: (.+)$").matcher(Manual.read(FILES.resolve("prometheus-alerts.yml")))
+        return Pattern.compile("(?m)^ +expr: (.+(\n {10}.+)*)")
+            .matcher(Manual.read(FILES.resolve("prometheus-alerts.yml")))
             .results().map(result -> result.group(1)).toList();
     }
 
@@ -79,7 +83,7 @@ class MonitoringFilesTest
     {
         return metrics.lines().filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
             .anyMatch(line -> MATCHER.matcher(null == labels ? "" : labels).results()
-                .filter(matcher -> !ADDED_LABELS.contains(matcher.group(1)))
+                .filter(matcher -> !ADDED_LABELS.contains(matcher.group(1)) && !"identity".equals(matcher.group(1)))
                 .allMatch(matcher -> line.contains(matcher.group(1) + "=\"" + matcher.group(3) + "\"")));
     }
 
@@ -121,5 +125,28 @@ class MonitoringFilesTest
         check("sum by (le) (ukehi_x)", "ukehi_x 1.0", problems);
         check("ukehi_x", "ukehi_x_total 1.0", problems);
         assertEquals(3, problems.size());
+    }
+
+    @Test
+    void shouldFireTheRightAlerts() throws Exception
+    {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/promtool")), "needs the Debian package prometheus");
+        final Process promtool = new ProcessBuilder("/usr/bin/promtool", "test", "rules",
+            Manual.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString())
+            .redirectErrorStream(true).start();
+        final String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, promtool.waitFor(), said);
+    }
+
+    @Test
+    void shouldGiveKubernetesNoPortTwice()
+    {
+        // "kubectl apply" merges lists of ports by number, also if their protocols differ.
+        for (final String list : Manual.read(FILES.resolve("kubernetes.yaml")).split(" ports:\n"))
+        {
+            final List<String> ports = Pattern.compile("\\{name: \\w+, \\w+ort: (\\d+)").matcher(list).results()
+                .map(port -> port.group(1)).toList();
+            assertEquals(ports.stream().distinct().toList(), ports);
+        }
     }
 }

@@ -1,0 +1,86 @@
+# For "promtool test rules": which alerts fire after six minutes.
+rule_files: [../../../../src/main/dist/prometheus-alerts.yml]
+tests:
+  - name: one of two groups has no leader
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_leader_id{job="pods", instance="a", group="0"}', values: 1x40}
+      - {series: 'ukehi_leader_id{job="pods", instance="a", group="1"}', values: -1x40}
+      - {series: 'ukehi_voters{job="pods", instance="a", group="0", identity="a0"}', values: 1x40}
+      - {series: 'ukehi_voters{job="pods", instance="a", group="1", identity="a1"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiNoLeader", identity="a1", group="1"}', value: 1}
+  - name: one of two clusters in a job has no leader
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_leader_id{job="pods", instance="a"}', values: 1x40}
+      - {series: 'ukehi_leader_id{job="pods", instance="b"}', values: -1x40}
+      - {series: 'ukehi_voters{job="pods", instance="a", identity="aa"}', values: 1x40}
+      - {series: 'ukehi_voters{job="pods", instance="b", identity="bb"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiNoLeader", identity="bb"}', value: 1}
+  - name: a member is cut off, and a new one waits to be added
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_leader_id{job="pods", instance="a"}', values: 1x40}
+      - {series: 'ukehi_leader_id{job="pods", instance="b"}', values: -1x40}
+      - {series: 'ukehi_leader_id{job="pods", instance="c"}', values: -1x40}
+      - {series: 'ukehi_voters{job="pods", instance="a", identity="aa"}', values: 2x40}
+      - {series: 'ukehi_voters{job="pods", instance="b", identity="aa"}', values: 2x40}
+      - {series: 'ukehi_voters{job="pods", instance="c", identity="0000000000000000"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+  - name: a member found by annotation is down, and so is another program
+    interval: 15s
+    input_series:
+      - {series: 'up{job="pods", instance="a"}', values: 1x4 0x40}
+      - {series: 'ukehi_term{job="pods", instance="a"}', values: 1x4 stale}
+      - {series: 'up{job="pods", instance="other"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiMemberDown", instance="a"}', value: 1}
+  - name: a pod is gone
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_voters{job="pods", instance="a", identity="aa"}', values: 2x40}
+      - {series: 'ukehi_voters{job="pods", instance="b", identity="aa"}', values: 2 stale}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiMemberMissing", identity="aa"}', value: 1}
+  - name: a rolling restart, and one group that elects again and again
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_elections_total{job="pods", instance="a", group="0"}', values: 0x4 1x4 2x40}
+      - {series: 'ukehi_elections_total{job="pods", instance="a", group="1"}', values: 0x4 1x4 2x40}
+      - {series: 'ukehi_elections_total{job="pods", instance="b", group="0"}', values: 0x4 1x4 2x40}
+      - {series: 'ukehi_elections_total{job="pods", instance="b", group="1"}', values: 0x4 1x4 2x40}
+      - {series: 'ukehi_elections_total{job="pods", instance="a", group="2"}', values: 0+1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiRepeatedElections", instance="a", group="2"}', value: 1}
+  - name: one store is nearly full, and another has no limit
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_state_size_bytes{job="pods", instance="a"}', values: 90x40}
+      - {series: 'ukehi_state_limit_bytes{job="pods", instance="a"}', values: 100x40}
+      - {series: 'ukehi_state_size_bytes{job="pods", instance="b"}', values: -1x40}
+      - {series: 'ukehi_state_limit_bytes{job="pods", instance="b"}', values: -1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiStoreNearlyFull", instance="a"}', value: 1}
