@@ -79,6 +79,13 @@ final class ClientService implements ClientHandler
         };
     }
 
+    /** The leader of a cluster that begins has lost nothing, but its doubt ends only with its first entry. */
+    static long doubtOf(final Replica replica)
+    {
+        return Role.LEADER == replica.raft().role() && 0 == replica.log().lastIndex() ?
+            DoubtStore.NO_DOUBT : replica.raft().doubtfulTo();
+    }
+
     @Override
     public ReplyCode onCommand(final ClientRequest command)
     {
@@ -181,7 +188,7 @@ final class ClientService implements ClientHandler
             .stateDigest(replica.stateDigest())
             .electionCount(raft.electionCount())
             .errorCount(errors.count())
-            .doubtfulTo(raft.doubtfulTo())
+            .doubtfulTo(doubtOf(replica))
             .snapshotIndex(replica.snapshotIndex())
             .snapshotTakenBytes(replica.snapshotTakenBytes())
             .snapshotSentPercent(raft.snapshotSentPercent())
@@ -189,6 +196,6 @@ final class ClientService implements ClientHandler
             .snapshotLoadedPercent(replica.snapshotLoadedPercent())
             .stateSize(replica.stateSize())
             .stateLimit(replica.stateLimit())
-            .clusterTimeNs(Role.LEADER == raft.role() ? raft.clusterTimeNs() : 0);
+            .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

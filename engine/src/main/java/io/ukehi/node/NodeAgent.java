@@ -298,7 +298,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.SILENT_CLIENT_COUNT, gateway.timeoutCount());
         counters.set(NodeCounters.Kind.SLOW_CLIENT_COUNT, gateway.slowCount());
         counters.set(NodeCounters.Kind.HALF_OPEN_CLIENT_COUNT, gateway.halfOpenCount());
-        counters.set(NodeCounters.Kind.DOUBTFUL_TO, raft.doubtfulTo());
+        counters.set(NodeCounters.Kind.DOUBTFUL_TO, ClientService.doubtOf(replica));
         counters.set(NodeCounters.Kind.DAMAGED_INDEX, log.damagedIndex());
         counters.set(NodeCounters.Kind.REPAIR_COUNT, events.repairCount);
         counters.set(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
