@@ -217,6 +217,19 @@
                 <inherited>false</inherited>
                 <executions>
                     <execution>
+                        <id>message-tables</id>
+                        <phase>pre-site</phase>
+                        <goals><goal>exec</goal></goals>
+                        <configuration>
+                            <executable>${java.home}/bin/java</executable>
+                            <arguments>
+                                <argument>${project.basedir}/src/build/MessageTables.java</argument>
+                                <argument>${project.basedir}/codecs/src/main/resources/sbe</argument>
+                                <argument>${project.build.directory}/generated-site/markdown</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>search-index</id>
                         <phase>pre-site</phase>
                         <goals><goal>exec</goal></goals>

@@ -41,6 +41,7 @@
             <item name="Commands" href="commands.html"/>
             <item name="Log tools" href="wal-tools.html"/>
             <item name="Protocol" href="protocol.html"/>
+            <item name="Messages" href="messages.html"/>
             <item name="Log format" href="wal-format.html"/>
             <item name="Snapshot format" href="snapshot-format.html"/>
         </menu>

@@ -24,7 +24,7 @@
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
         <type name="ClusterId" primitiveType="int64" description="Number of the cluster in the settings"/>
         <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Drawn at random when a cluster begins, never 0; 0 if none has begun on this node, or the node is of version 1"/>
-        <type name="ClientId" primitiveType="int64" description="Drawn at random by the client for each session. It names the client at every node. Only the client knows it"/>
+        <type name="ClientId" primitiveType="int64" description="Drawn at random by the client for each session. It names the client at every node. Anybody who knows it can speak for the client"/>
         <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members of which the client has addresses; 0 if it does not say"/>
         <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
         <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Groups in each member; 0 if the node does not say"/>
@@ -46,7 +46,7 @@
             <validValue name="REJECTED_RECOVERING" description="Not applied: the node replays its log">4</validValue>
             <validValue name="REJECTED_SUPERSEDED" description="Not applied: another leader's entry was committed in its place">5</validValue>
             <validValue name="REJECTED_STORAGE" description="Not applied: the node's disk accepts no writes">6</validValue>
-            <validValue name="REJECTED_NO_SESSION" description="Not applied: the client is not connected to this node">7</validValue>
+            <validValue name="REJECTED_NO_SESSION" description="Never sent, because a node cannot answer a client that is not connected">7</validValue>
             <validValue name="REJECTED_OUT_OF_ORDER" description="Not applied: an earlier command of the session is missing; send that first">8</validValue>
             <validValue name="SESSION_LOST" description="The session has ended. Unanswered commands may have been applied">9</validValue>
         </enum>
@@ -286,11 +286,11 @@
         <field name="clientId" id="4" type="ClientId"/>
         <field name="subscriptionId" id="5" type="int64" description="Chosen by the client. With a known one, only the credit counts"/>
         <field name="position" id="6" type="int64" description="From where on; its meaning depends on the source. -1 only grants credit"/>
-        <field name="credit" id="7" type="int64" description="Bytes that the node may send in all StreamData of this subscription together; -1 to end it"/>
+        <field name="credit" id="7" type="int64" description="Bytes that the node may send in all StreamData of this subscription together, without their blocks; -1 to end it. A lower number than before is ignored"/>
         <field name="source" id="8" type="SourceKind"/>
     </sbe:message>
 
-    <sbe:message name="StreamData" id="51" sinceVersion="3" description="What a source sends. Its bytes follow the block">
+    <sbe:message name="StreamData" id="51" sinceVersion="3" description="What a source sends. Its bytes follow the block, at most 16 KiB">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -326,9 +326,9 @@
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="correlationId" id="5" type="CorrelationId" description="Counted apart from those of commands and queries"/>
-        <field name="targetId" id="6" type="NodeId" description="The member to lead, remove, replace or promote"/>
+        <field name="targetId" id="6" type="NodeId" description="The member to lead (0: the one whose log is closest), remove, replace or promote"/>
         <field name="operation" id="7" type="AdminOperation"/>
-        <data name="member" id="8" type="varAscii" description="ADD_MEMBER, ADD_LEARNER, REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT; else empty"/>
+        <data name="member" id="8" type="varAscii" description="ADD_MEMBER, ADD_LEARNER, REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT, at most 300 bytes; else empty"/>
     </sbe:message>
 
     <sbe:message name="AdminReply" id="31" description="Result of an operator's request">
@@ -340,7 +340,7 @@
         <field name="nodeId" id="6" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="7" type="NodeId"/>
         <field name="code" id="8" type="AdminCode"/>
-        <data name="text" id="9" type="varAscii" description="LIST_MEMBERS: the members; else what went wrong, or empty"/>
+        <data name="text" id="9" type="varAscii" description="LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE, from a leader with DURABLE CONTACT, and with log:ID in hexadecimal if that is known; else what went wrong, or empty"/>
     </sbe:message>
 
     <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect and when the members change">

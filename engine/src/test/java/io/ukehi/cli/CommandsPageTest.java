@@ -4,18 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.example.Manual;
+import io.ukehi.internal.options.ClusterOptions;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Every command line that the manual shows is one that {@code ukehi} understands. */
@@ -131,5 +138,54 @@ class CommandsPageTest
         assertEquals(commands, Manual.rows(Manual.page("commands.md")).stream().map(List::getFirst)
             .filter(text -> text.startsWith("ukehi ")).map(text -> text.split(" ")[1])
             .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Test
+    void shouldNameTheCommandsThatEndWithTheCodeForUnknown()
+    {
+        final String row = Manual.section(Manual.page("commands.md"), "Exit codes").lines()
+            .filter(line -> line.startsWith("| " + ClusterOptions.EXIT_UNKNOWN + " |")).findFirst().orElseThrow();
+        commandLine().getSubcommands().forEach((name, command) ->
+        {
+            final String word = "`" + name + "`";
+            assertEquals(ClusterOptions.EXIT_UNKNOWN == command.getCommandSpec().exitCodeOnExecutionException(),
+                row.substring(0, row.indexOf(':')).contains(word), name);
+            assertEquals(String.join(" ", command.getCommandSpec().usageMessage().description()).contains(" 4 if "),
+                row.contains(word), name);
+        });
+    }
+
+    @Test
+    void shouldNameTheLimitsOfTheStore()
+    {
+        for (final long limit : new long[]{KvCodec.MAX_KEY_LENGTH, KvCodec.MAX_VALUE_LENGTH, KvTransaction.MAX_COUNT,
+            TimeUnit.NANOSECONDS.toDays(KvTransaction.MAX_TTL_NS), TimeUnit.NANOSECONDS.toHours(KvCodec.MAX_LEASE_NS)})
+        {
+            assertTrue(Manual.page("commands.md").contains(String.format(Locale.ROOT, " %,d", limit)), "" + limit);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deploy.md", "monitoring.md", "backup.md", "upgrade.md", "troubleshooting.md"})
+    void shouldShowOperatorsOnlyWhatThePackageHas(final String name)
+    {
+        final String page = Manual.page(name);
+        assertEquals(List.of(), found("\\./ukehi |src/main/|ukehi (bench|simulate)", page));
+        for (final String file : found("(?<=conf/)[\\w.-]+|[\\w-]+\\.(yml|yaml|json)", page))
+        {
+            assertTrue(Files.exists(Manual.ROOT.resolve("src/main/dist").resolve(file)), file);
+        }
+        final String layout = Manual.read(Manual.ROOT.resolve("src/packages/pom.xml")) +
+            Manual.read(Manual.ROOT.resolve("src/main/dist/ukehi.service")) +
+            Manual.read(Manual.ROOT.resolve("src/packages/deb/postinst"));
+        for (final String directory : found("/(etc|usr|var)/([a-z]+/)*ukehi\\b", page))
+        {
+            assertTrue(layout.contains(directory), directory);
+        }
+    }
+
+    private static List<String> found(final String pattern, final String page)
+    {
+        return Pattern.compile(pattern).matcher(page).results().map(result -> result.group()).toList();
     }
 }

@@ -172,6 +172,11 @@ class ShownCommandsTest
                 arguments.addAll(end, List.of("-e", IntStream.rangeClosed(1, SIZE).filter(id -> null != nodes[id])
                     .mapToObj(this::endpoint).collect(Collectors.joining(","))));
             }
+            if (command.startsWith("backup") && !command.contains("--token"))
+            {
+                // On the reader's machine the member's settings have it.
+                arguments.addAll(List.of("--token", TOKEN));
+            }
             if (!command.contains("--timeout"))
             {
                 arguments.addAll(end, List.of("--timeout", "30"));

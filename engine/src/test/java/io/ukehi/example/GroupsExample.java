@@ -26,10 +26,9 @@ public final class GroupsExample
         return groups;
     }
 
-    static void put(final int groupCount, final String endpoints, final String key, final String value)
+    static void put(final String endpoints, final String key, final String value)
     {
         try (GroupClients clients = GroupClients.connect(groupId -> new ClientContext()
-            .groups(groupCount)
             .embeddedDriver(true)
             .endpoints(endpoints)))
         {

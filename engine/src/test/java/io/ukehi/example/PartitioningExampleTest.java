@@ -83,12 +83,12 @@ class PartitioningExampleTest
     }
 
     @Test
-    void shouldHaveThePointsOfThePage() throws IOException
+    void shouldHashPointsAsOtherLanguagesDo()
     {
-        for (final List<String> row : rows("The ring"))
-        {
-            assertEquals(row.get(2), hex(hash(row.get(0), Long.parseLong(row.get(1)))), row::toString);
-        }
+        assertEquals("D24EC4F1A98C6E5B", hex(hash("a", 0)));
+        assertEquals("DEC2BC81C3CD46C6", hex(hash("a", 1)));
+        assertEquals("DC9AF4A811669480", hex(hash("a", 599)));
+        assertEquals("B8D8697F820CEAF5", hex(hash("orders-1", 0)));
     }
 
     @Test
@@ -96,7 +96,7 @@ class PartitioningExampleTest
     {
         final ConsistentHashRing ring = new ConsistentHashRing(
             List.of(new RingNode("a"), new RingNode("b"), new RingNode("c")));
-        for (final List<String> row : rows("Values to check against"))
+        for (final List<String> row : rows("The ring"))
         {
             assertEquals(row.get(1), hex(hash(row.get(0), 0)), row::toString);
             assertEquals(row.get(2), ring.nodeAt(hash(row.get(0), 0)).name(), row::toString);
@@ -185,7 +185,7 @@ class PartitioningExampleTest
         try (UkehiGroups groups = GroupsExample.launch(
             2, 1, "1=localhost:" + ports[0] + ":" + ports[1], directory.resolve("data").toString()))
         {
-            GroupsExample.put(2, "1=localhost:" + ports[1], "key", "value");
+            GroupsExample.put("1=localhost:" + ports[1], "key", "value");
             final int groupId = GroupClients.groupOf(GroupClients.ring(2).nodeAt(hash("key", 0)));
             assertTrue(groups.group(groupId).counter(NodeCounters.Kind.APPLIED_INDEX) >
                 groups.group(1 - groupId).counter(NodeCounters.Kind.APPLIED_INDEX));

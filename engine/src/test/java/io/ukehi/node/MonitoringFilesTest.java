@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.json.JSONObject;
@@ -115,6 +117,17 @@ class MonitoringFilesTest
         assertTrue(panels().size() > 15);
         Stream.concat(alerts().stream(), panels().stream()).forEach(one -> check(one, metrics, problems));
         assertEquals(List.of(), problems);
+
+        final Set<String> served = names("# TYPE (\\w+)", metrics);
+        // They have no value before a snapshot moves or a message is dropped.
+        served.addAll(List.of("ukehi_snapshot_progress_ratio", "ukehi_messages_dropped_total"));
+        assertEquals(served, names("`(ukehi_\\w+)`", Manual.section(Manual.page("monitoring.md"), "Metrics")));
+    }
+
+    private static Set<String> names(final String pattern, final String text)
+    {
+        return Pattern.compile(pattern).matcher(text).results().map(name -> name.group(1))
+            .collect(Collectors.toCollection(TreeSet::new));
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.example.Manual;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The page lists what there is to watch. */
@@ -15,14 +15,13 @@ class MonitoringPageTest
     private final String page = Manual.page("monitoring.md");
 
     @Test
-    void shouldListEveryCounter()
+    void shouldSayWhatToDoForEveryAlert()
     {
-        final List<List<String>> counters = new ArrayList<>();
-        for (final NodeCounters.Kind kind : NodeCounters.Kind.values())
-        {
-            counters.add(List.of(kind.name(), Integer.toString(NodeCounters.TYPE_ID_BASE + kind.ordinal())));
-        }
-        assertEquals(counters, Manual.rows(Manual.section(page, "Counters")));
+        final String rules = Manual.read(Manual.ROOT.resolve("src/main/dist/prometheus-alerts.yml"));
+        final List<String> alerts =
+            Pattern.compile("- alert: (\\w+)").matcher(rules).results().map(alert -> alert.group(1)).toList();
+        assertEquals(alerts, Manual.rows(Manual.section(page, "Alerts")).stream().map(List::getFirst).toList());
+        assertEquals(alerts.size(), rules.split("runbook: monitoring.md#alerts\n", -1).length - 1);
     }
 
     @Test
