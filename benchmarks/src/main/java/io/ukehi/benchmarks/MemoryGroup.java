@@ -150,9 +150,11 @@ final class MemoryGroup
                 storage,
                 new LogConfig().segmentLength(SEGMENT_LENGTH).durability(Durability.ASYNC).logId(id),
                 () -> nowNs);
+            final RaftConfig config = new RaftConfig(id, 1, 2, 3);
+            config.incarnation = id;
+            config.isReadLease = true;
             raft = new Raft(
-                new RaftConfig().nodeId(id).members(1, 2, 3).randomSeed(id).incarnation(id).readLease(true),
-                log, new MemoryHardState(), DoubtStore.NONE, new FencingTokenState(), this, this, this);
+                config, log, new MemoryHardState(), DoubtStore.NONE, new FencingTokenState(), this, this, this);
         }
 
         @Override

@@ -60,7 +60,7 @@ final class SoleReplica implements ReplicaListener
     Replica newReplica(final StateMachine stateMachine)
     {
         replica = new Replica(
-            new RaftConfig().nodeId(ID).members(ID).randomSeed(ID).incarnation(ID).initialCommitIndex(log.lastIndex()),
+            new RaftConfig(ID, ID).committedTo(log.lastIndex()),
             log, vote, DoubtStore.NONE, noPeers(), stateMachine,
             new ReplicaLimits(
                 ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT, MAX_REPLY_LENGTH,

@@ -173,13 +173,15 @@ final class NodeStorage
     /** Settings of the consensus rules, with what this start found and drew. */
     RaftConfig raftConfig()
     {
-        return context.raftConfig()
-            .configuration(baseConfiguration(), snapshotIndex)
-            .logId(directory.logId())
-            .newIdentity(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
-            .randomSeed(ThreadLocalRandom.current().nextLong())
-            .incarnation(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
-            .initialCommitIndex(Math.max(snapshotIndex, recoveredCommitIndex));
+        final RaftConfig config = context.raftConfig();
+        config.configuration = baseConfiguration();
+        config.configurationIndex = snapshotIndex;
+        config.logId = directory.logId();
+        config.newIdentity = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        config.randomSeed = ThreadLocalRandom.current().nextLong();
+        config.incarnation = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        config.initialCommitIndex = Math.max(snapshotIndex, recoveredCommitIndex);
+        return config;
     }
 
     /** The log has an entry with the addresses that an operator has set. */

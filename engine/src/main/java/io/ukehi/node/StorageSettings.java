@@ -358,25 +358,30 @@ abstract sealed class StorageSettings extends ReplicationSettings permits NodeCo
     /** The settings of the consensus rules, without what the member finds in its data directory or draws. */
     final RaftConfig raftConfig()
     {
-        return new RaftConfig()
-            .nodeId(memberId())
-            .address(new PeerEndpoint(memberId(), own().host(), own().peerPort()).address(), own().clientPort())
-            .maxCommandLength(maxCommandLength())
-            .bootstrapTimeoutNs(bootstrapTimeoutNs())
-            .witnesses(witnessTimeoutNs(), witnessRequired())
-            .priority(leaderPriority())
-            .turn(groups() > 1 ? groupId() : -1)
-            .demotion(demotionTimeoutNs(), demotionMinVoters())
-            .electionTimeoutNs(electionTimeoutMinNs(), electionTimeoutMaxNs())
-            .heartbeatIntervalNs(heartbeatIntervalNs())
-            .snapshotBytesPerSecond(snapshotTransferRate())
-            .maxAppendBytes(maxAppendLength())
-            .maxInflightBytes(maxInflightLength())
-            .maxInflightMessages(maxInflightMessages())
-            .readLease(readLease())
-            .readLeaseMarginNs(readLeaseMarginNs())
-            .repairTimeoutNs(repairTimeoutNs())
-            .slowDiskNs(slowDiskThresholdNs(), slowDiskTimeoutNs());
+        final RaftConfig config = new RaftConfig(memberId());
+        config.address = new PeerEndpoint(memberId(), own().host(), own().peerPort()).address();
+        config.clientPort = own().clientPort();
+        config.maxCommandLength = maxCommandLength();
+        config.bootstrapTimeoutNs = bootstrapTimeoutNs();
+        config.witnessTimeoutNs = witnessTimeoutNs();
+        config.isWitnessRequired = witnessRequired();
+        config.priority = leaderPriority();
+        config.turn = groups() > 1 ? groupId() : -1;
+        config.demotionTimeoutNs = demotionTimeoutNs();
+        config.minVoters = demotionMinVoters();
+        config.electionTimeoutMinNs = electionTimeoutMinNs();
+        config.electionTimeoutMaxNs = electionTimeoutMaxNs();
+        config.heartbeatIntervalNs = heartbeatIntervalNs();
+        config.snapshotBytesPerSecond = snapshotTransferRate();
+        config.maxAppendBytes = maxAppendLength();
+        config.maxInflightBytes = maxInflightLength();
+        config.maxInflightMessages = maxInflightMessages();
+        config.isReadLease = readLease();
+        config.readLeaseMarginNs = readLeaseMarginNs();
+        config.repairTimeoutNs = repairTimeoutNs();
+        config.slowDiskThresholdNs = slowDiskThresholdNs();
+        config.slowDiskTimeoutNs = slowDiskTimeoutNs();
+        return config;
     }
 
     final SnapshotPolicy snapshotPolicy()

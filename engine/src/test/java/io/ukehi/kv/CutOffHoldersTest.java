@@ -156,7 +156,7 @@ class CutOffHoldersTest
         random = new SplittableRandom(seed);
         timeoutNs = random.nextInt(2, 15) * SECOND;
         holders = IntStream.rangeClosed(1, 3).mapToObj(Holder::new).toList();
-        replica = new Replica(new RaftConfig().nodeId(1).members(1).randomSeed(seed), new InMemoryLog(),
+        replica = new Replica(new RaftConfig(1, 1), new InMemoryLog(),
             new InMemoryHardState(), DoubtStore.NONE, new RecordingSender(1), new KvStateMachine(),
             new ReplicaLimits(100, 100, 100, FencingToken.MAX_PART, new SessionLimits(3, timeoutNs, 4, 1000, 1000)),
             new IgnoringListener());

@@ -119,21 +119,23 @@ final class Machine
             .hasPeers(members.length > 1).bootId(1), world::timeNs);
         wal = directory.log();
         directory.cluster().onOrigin(origin);
-        final RaftConfig config = new RaftConfig()
-            .nodeId(memberId)
-            .configuration(Configuration.ofVoters(members), 0)
-            .electionTimeoutNs(ELECTION_MIN_NS, ELECTION_MAX_NS)
-            .heartbeatIntervalNs(ELECTION_MIN_NS / 5)
-            .randomSeed(random.nextLong())
-            .incarnation(random.nextLong() | 1)
-            .logId(directory.logId())
-            .newIdentity(random.nextLong() | 1)
-            .bootstrapTimeoutNs(BOOTSTRAP_NS)
-            .witnesses(WITNESS_NS, world.isWitnessRequired)
-            .readLease(true)
-            .introductionIntervalNs(INTRODUCTION_NS)
-            .address("machine:" + address, 1)
-            .initialCommitIndex(wal.recovery().commitIndex());
+        final RaftConfig config = new RaftConfig(memberId);
+        config.configuration = Configuration.ofVoters(members);
+        config.electionTimeoutMinNs = ELECTION_MIN_NS;
+        config.electionTimeoutMaxNs = ELECTION_MAX_NS;
+        config.heartbeatIntervalNs = ELECTION_MIN_NS / 5;
+        config.randomSeed = random.nextLong();
+        config.incarnation = random.nextLong() | 1;
+        config.logId = directory.logId();
+        config.newIdentity = random.nextLong() | 1;
+        config.bootstrapTimeoutNs = BOOTSTRAP_NS;
+        config.witnessTimeoutNs = WITNESS_NS;
+        config.isWitnessRequired = world.isWitnessRequired;
+        config.isReadLease = true;
+        config.introductionIntervalNs = INTRODUCTION_NS;
+        config.address = "machine:" + address;
+        config.clientPort = 1;
+        config.initialCommitIndex = wal.recovery().commitIndex();
         final PeerPublisher publisher = new PeerPublisher(CLUSTER_ID, 0, memberId, new Link());
         replica = new Replica(
             config, wal, directory.hardState(), directory.doubt(), publisher,

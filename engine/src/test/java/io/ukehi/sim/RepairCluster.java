@@ -158,12 +158,9 @@ final class RepairCluster
                 .corruptionPolicy(policy)
                 .bootId(bootId)
                 .logId(logId), () -> nowNs);
-            final RaftConfig config = new RaftConfig()
-                .nodeId(id)
-                .members(IDS)
-                .randomSeed(id)
-                .incarnation(++incarnation)
-                .initialCommitIndex(wal.recovery().commitIndex());
+            final RaftConfig config = new RaftConfig(id, IDS);
+            config.incarnation = ++incarnation;
+            config.initialCommitIndex = wal.recovery().commitIndex();
             digest = 0;
             applied.clear();
             replica = new Replica(

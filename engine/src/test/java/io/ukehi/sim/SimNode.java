@@ -123,8 +123,8 @@ final class SimNode implements RaftInvariants.Replica
             "a snapshot holds only what is committed", id, snapshotIndex);
         log.attach(wal);
         rules.checkRecovered(recovery.commitIndex());
-        final RaftConfig config = settings.raftConfig(id, directory.logId(), random)
-            .initialCommitIndex(Math.max(snapshotIndex, recovery.commitIndex()));
+        final RaftConfig config = settings.raftConfig(id, directory.logId(), random);
+        config.initialCommitIndex = Math.max(snapshotIndex, recovery.commitIndex());
         rules.begin();
         if (snapshotIndex > 0)
         {

@@ -335,26 +335,29 @@ final class SimSettings
 
     RaftConfig raftConfig(final int id, final long logId, final SimRandom ofNode)
     {
-        return new RaftConfig()
-            .nodeId(id)
-            .configuration(id > members ? Configuration.NONE :
-                Configuration.ofVoters(IntStream.rangeClosed(1, members).toArray()), 0)
-            .electionTimeoutNs(electionMinNs, electionMaxNs)
-            .heartbeatIntervalNs(heartbeatNs)
-            .maxAppendBytes(maxAppendBytes)
-            .maxInflightBytes(maxInflightBytes)
-            .maxInflightMessages(maxInflightMessages())
-            .randomSeed(ofNode.nextLong())
-            .incarnation(ofNode.nextLong() | 1)
-            .logId(logId)
-            .newIdentity(ofNode.nextLong() | 1)
-            .bootstrapTimeoutNs(bootstrapNs())
-            .witnesses(8 * introductionNs(), false)
-            .introductionIntervalNs(introductionNs())
-            .address("node" + id + ":1", 2)
-            .readLease(isReadLease)
-            .readLeaseMarginNs(readLeaseMarginNs)
-            .snapshotBytesPerSecond(snapshotBytesPerSecond);
+        final RaftConfig config = new RaftConfig(id);
+        config.configuration = id > members ? Configuration.NONE :
+                Configuration.ofVoters(IntStream.rangeClosed(1, members).toArray());
+        config.electionTimeoutMinNs = electionMinNs;
+        config.electionTimeoutMaxNs = electionMaxNs;
+        config.heartbeatIntervalNs = heartbeatNs;
+        config.maxAppendBytes = maxAppendBytes;
+        config.maxInflightBytes = maxInflightBytes;
+        config.maxInflightMessages = maxInflightMessages();
+        config.randomSeed = ofNode.nextLong();
+        config.incarnation = ofNode.nextLong() | 1;
+        config.logId = logId;
+        config.newIdentity = ofNode.nextLong() | 1;
+        config.bootstrapTimeoutNs = bootstrapNs();
+        config.witnessTimeoutNs = 8 * introductionNs();
+        config.isWitnessRequired = false;
+        config.introductionIntervalNs = introductionNs();
+        config.address = "node" + id + ":1";
+        config.clientPort = 2;
+        config.isReadLease = isReadLease;
+        config.readLeaseMarginNs = readLeaseMarginNs;
+        config.snapshotBytesPerSecond = snapshotBytesPerSecond;
+        return config;
     }
 
     LogConfig logConfig(final int maxCommandLength, final long bootId)

@@ -65,7 +65,7 @@ final class Agreement
         for (final int id : current.members())
         {
             final Peer peer = peers.of(id);
-            if (id != config.nodeId() && peer.isIntroduced)
+            if (id != config.nodeId && peer.isIntroduced)
             {
                 least = Math.min(least, peer.stateCapacity);
                 most = Math.max(most, peer.stateCapacity);
@@ -84,7 +84,7 @@ final class Agreement
         for (final int id : current.members())
         {
             final Peer peer = peers.of(id);
-            if (id != config.nodeId())
+            if (id != config.nodeId)
             {
                 least = peer.isIntroduced && peers.isPresent(peer, nowNs) ? Math.min(least, peer.rulesVersion) : 0;
             }

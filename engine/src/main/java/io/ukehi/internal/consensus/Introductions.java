@@ -18,6 +18,7 @@ final class Introductions
     private final RaftState state;
     private final Lives lives;
     private final OlderCopies copies;
+    private final byte[] ownAddress;
     private final Introduction own = new Introduction();
 
     Introductions(final RaftState state, final Lives lives, final OlderCopies copies)
@@ -25,6 +26,7 @@ final class Introductions
         this.state = state;
         this.lives = lives;
         this.copies = copies;
+        this.ownAddress = state.config.address.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** See {@link PeerHandler#isAdmitted}. */
@@ -215,7 +217,7 @@ final class Introductions
         }
         else
         {
-            own.address.wrap(state.config.address);
+            own.address.wrap(ownAddress);
         }
         return state.sender.sendIntroduction(toId, own);
     }

@@ -148,7 +148,7 @@ final class Lives
             if (!address.equals(claimantAddress))
             {
                 claimantAddress = address;
-                state.cluster.onClaimed(state.nodeId, state.config.addressText(), address);
+                state.cluster.onClaimed(state.nodeId, state.config.address, address);
             }
         }
         else if (known == state.config.incarnation)

@@ -264,7 +264,7 @@ public final class Raft implements PeerHandler
 
     /**
      * As {@link #askReadIndex()}, but without a round of heartbeats. Only if this node leads and its lease holds
-     * ({@link RaftConfig#readLease}).
+     * ({@link RaftConfig#isReadLease}).
      *
      * @return an index, or -1 without a lease. A state with this index includes everything that was committed before
      *         the last {@link #onCycle} read the time. So only reads that were requested before may use it.

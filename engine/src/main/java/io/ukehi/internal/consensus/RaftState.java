@@ -82,11 +82,11 @@ final class RaftState
         final RaftListener listener,
         final RaftEvents events)
     {
-        this.nodeId = config.nodeId();
+        this.nodeId = config.nodeId;
         this.config = config;
         this.listening = new ListeningClock(config.heartbeatIntervalNs, config.electionTimeoutMinNs);
         this.membership = new Membership(
-            config.nodeId(), config.logId, config.configuration, config.configurationIndex);
+            config.nodeId, config.logId, config.configuration, config.configurationIndex);
         this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
         this.peers = new Peers(membership, config.introductionIntervalNs);
         this.agreement = new Agreement(config, membership, peers);
@@ -98,7 +98,7 @@ final class RaftState
         this.events = events;
         this.term = hardState.term();
         this.votedFor = hardState.votedFor();
-        this.commitIndex = config.initialCommitIndex();
+        this.commitIndex = config.initialCommitIndex;
         Invariant.check(commitIndex <= log.lastIndex(), "what is committed is in the log", commitIndex);
         if (log.lastTerm() > term)
         {
@@ -203,7 +203,7 @@ final class RaftState
 
     void time(final long newNowNs, final long newEpochNs)
     {
-        if (newEpochNs - epochNs - (newNowNs - nowNs) > config.readLeaseMarginNs() / 2)
+        if (newEpochNs - epochNs - (newNowNs - nowNs) > config.leaseMarginNs() / 2)
         {
             hasJumped = true;
             jumpNs = newNowNs;

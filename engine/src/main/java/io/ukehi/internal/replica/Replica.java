@@ -94,11 +94,12 @@ public final class Replica
         this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
         final AppliedEvents applied = new AppliedEvents(this, pending, listener);
         this.applier = new CommandApplier(log, stateMachine, applied, limits.maxReplyLength());
-        this.replayTo = config.initialCommitIndex();
-        this.memberId = config.nodeId();
+        this.replayTo = config.initialCommitIndex;
+        this.memberId = config.nodeId;
+        config.stateCapacity = stateMachine.stateCapacity();
+        config.rulesVersion = applier.agreements().knownRulesVersion();
         this.raft = new Raft(
-            config.stateCapacity(stateMachine.stateCapacity()).rulesVersion(applier.agreements().knownRulesVersion()),
-            log, hardState, doubts,
+            config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
         applied.listening(raft.listening());
         this.gate = new SessionGate(

@@ -17,7 +17,10 @@ class AgreementTest
 
     private void lead(final long capacity)
     {
-        solo.config.incarnation(77).logId(5).newIdentity(IDENTITY).stateCapacity(capacity);
+        solo.config.incarnation = 77;
+        solo.config.logId = 5;
+        solo.config.newIdentity = IDENTITY;
+        solo.config.stateCapacity = capacity;
         solo.holding(1).start(new InMemoryCluster());
     }
 
@@ -77,7 +80,7 @@ class AgreementTest
     @Test
     void shouldRaiseTheRulesWhenAllMembersKnowThemAndNeverLowerThem()
     {
-        solo.config.rulesVersion(5);
+        solo.config.rulesVersion = 5;
         lead(500);
         introduceProgram(2, 1, 4);
         solo.lead();
@@ -98,7 +101,8 @@ class AgreementTest
     void shouldTellAMemberThatHasLessMemoryThanWasAgreed()
     {
         final Configuration agreed = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(300);
-        solo.config.stateCapacity(299).configuration(agreed, 0);
+        solo.config.stateCapacity = 299;
+        solo.config.configuration = agreed;
         solo.holding(1).start(new InMemoryCluster());
         assertEquals(List.of("room for 299 of 300"), solo.operator.heard);
     }
@@ -106,7 +110,8 @@ class AgreementTest
     @Test
     void shouldReportMembersThatTakeCommandsOfOtherLengthsOnce()
     {
-        solo.config.incarnation(77).maxCommandLength(100);
+        solo.config.incarnation = 77;
+        solo.config.maxCommandLength = 100;
         solo.start(new InMemoryCluster());
         final Introduction introduction = solo.introductionOf(2, 1);
         introduction.maxCommandLength = 100;

@@ -30,7 +30,10 @@ class BootstrapTest
     private void start()
     {
         solo.doubt.raiseNew();
-        solo.config.incarnation(77).logId(5).bootstrapTimeoutNs(TIMEOUT_NS).newIdentity(IDENTITY);
+        solo.config.incarnation = 77;
+        solo.config.logId = 5;
+        solo.config.bootstrapTimeoutNs = TIMEOUT_NS;
+        solo.config.newIdentity = IDENTITY;
         solo.start(memory);
     }
 
@@ -197,7 +200,10 @@ class BootstrapTest
     @Test
     void shouldGiveAnOlderClusterItsIdentityOnceAllMembersKnowWhatThatIs()
     {
-        solo.config.incarnation(77).logId(5).bootstrapTimeoutNs(TIMEOUT_NS).newIdentity(IDENTITY);
+        solo.config.incarnation = 77;
+        solo.config.logId = 5;
+        solo.config.bootstrapTimeoutNs = TIMEOUT_NS;
+        solo.config.newIdentity = IDENTITY;
         solo.holding(1).start(memory);
         solo.introduce(2, 0);
         final Introduction older = solo.introductionOf(3, 0);

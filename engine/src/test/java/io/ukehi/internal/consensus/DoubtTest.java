@@ -38,7 +38,7 @@ class DoubtTest
     private SoloRaft inDoubtTo(final long index)
     {
         solo.doubt.raiseTo(index);
-        solo.config.incarnation(INCARNATION);
+        solo.config.incarnation = INCARNATION;
         return solo.holding(1, 1).stored(3, 0).start();
     }
 
@@ -283,7 +283,7 @@ class DoubtTest
     private SoloRaft inANewDirectory()
     {
         solo.doubt.raiseNew();
-        solo.config.incarnation(INCARNATION);
+        solo.config.incarnation = INCARNATION;
         return solo.start();
     }
 
@@ -337,7 +337,7 @@ class DoubtTest
     void shouldStayInDoubtWhenTheLeaderHasNothingButItsDirectoryIsNotNew()
     {
         solo.doubt.raiseTo(5);
-        solo.config.incarnation(INCARNATION);
+        solo.config.incarnation = INCARNATION;
         solo.start().raft.step(heartbeat(2, 1, 1, 0));
         leaderSays(2, 1, INCARNATION, 0);
         assertEquals(5, solo.raft.doubtfulTo());
@@ -397,7 +397,7 @@ class DoubtTest
     void shouldGiveCommittedEntriesAndNoOthers()
     {
         final SoloRaft peer = new SoloRaft(3).holding(1, 1, 2, 2, 2);
-        peer.config.initialCommitIndex(3);
+        peer.config.initialCommitIndex = 3;
         peer.start();
 
         assertEquals(2, lent(peer, 2, 3));
@@ -426,7 +426,7 @@ class DoubtTest
     void shouldGoOnWhereThePeerHasAcceptedWhenItVouchesForNothing()
     {
         final SoloRaft leader = new SoloRaft(3);
-        leader.config.maxAppendBytes(1);
+        leader.config.maxAppendBytes = 1;
         leader.holding(1, 1, 1, 1).start().lead().cycle();
         leader.reject(2, 1, 1, RaftLog.UNKNOWN_TERM);
         leader.cycle();

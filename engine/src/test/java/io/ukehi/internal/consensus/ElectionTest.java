@@ -52,7 +52,7 @@ class ElectionTest
         for (int seed = 0; seed < 200; seed++)
         {
             final SoloRaft solo = new SoloRaft(3);
-            solo.config.randomSeed(seed);
+            solo.config.randomSeed = seed;
             solo.start().timeOut();
             assertTrue(solo.nowNs >= TIMEOUT_MIN_NS && solo.nowNs <= TIMEOUT_MAX_NS, "at " + solo.nowNs);
             timeouts.add(solo.nowNs);

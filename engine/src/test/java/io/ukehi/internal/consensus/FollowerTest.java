@@ -54,7 +54,7 @@ class FollowerTest
     void shouldNotSendTheLeaderBelowWhatIsCommittedWhenARunOfATermReachesDownThere()
     {
         final SoloRaft solo = new SoloRaft(3).holding(1, 1, 1, 1, 1).stored(5, 0);
-        solo.config.initialCommitIndex(3);
+        solo.config.initialCommitIndex = 3;
         solo.start();
 
         solo.raft.step(append(2, 5, 1, 5, 4, 0));
@@ -191,7 +191,7 @@ class FollowerTest
     void shouldAcknowledgeWhatIsNotDurableWhenItFillsAQuarterOfTheWindow()
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxInflightMessages(8);
+        solo.config.maxInflightMessages = 8;
         solo.start();
         solo.log.holdFlushes(true);
         solo.append(2, 1, 1, 0, 0, 1);
@@ -454,7 +454,7 @@ class FollowerTest
     {
         final SoloRaft solo = new SoloRaft(3).holding(1, 1, 1, 1, 1);
         solo.log.purgeTo(5);
-        solo.config.initialCommitIndex(4);
+        solo.config.initialCommitIndex = 4;
         solo.start();
 
         solo.append(2, 1, 1, 1, 6, 1, 1, 1, 1, 1, 1);

@@ -28,7 +28,7 @@ class ForkTest
     private void committed(final long... terms)
     {
         solo.holding(terms).stored(5, 0);
-        solo.config.initialCommitIndex(terms.length);
+        solo.config.initialCommitIndex = terms.length;
         solo.start(new InMemoryCluster());
     }
 

@@ -99,9 +99,10 @@ class LeadershipTest
     void shouldSendAllHeartbeatsWhenTimeoutsAreShortOrALeaseNeedsThem()
     {
         final SoloRaft quick = new SoloRaft(3);
-        quick.config.electionTimeoutNs(2 * HEARTBEAT_NS, TIMEOUT_MAX_NS);
+        quick.config.electionTimeoutMinNs = 2 * HEARTBEAT_NS;
+        quick.config.electionTimeoutMaxNs = TIMEOUT_MAX_NS;
         final SoloRaft leased = new SoloRaft(3);
-        leased.config.readLease(true);
+        leased.config.isReadLease = true;
         for (final SoloRaft solo : List.of(quick, leased))
         {
             solo.start().lead().cycle();

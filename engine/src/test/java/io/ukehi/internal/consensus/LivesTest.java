@@ -31,7 +31,10 @@ class LivesTest
 
     private void start()
     {
-        solo.config.incarnation(OWN_LIFE).logId(5).address("host1:9001", 9101);
+        solo.config.incarnation = OWN_LIFE;
+        solo.config.logId = 5;
+        solo.config.address = "host1:9001";
+        solo.config.clientPort = 9101;
         solo.holding(1, 1).start(memory);
     }
 

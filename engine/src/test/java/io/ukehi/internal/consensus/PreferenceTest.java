@@ -42,7 +42,7 @@ class PreferenceTest
     @Test
     void shouldMakeWayForAHigherPriorityThatHasCaughtUp()
     {
-        solo.config.priority(3);
+        solo.config.priority = 3;
         solo.start().lead();
         solo.introduce(2, 0);
         solo.introduce(3, 4);
@@ -55,7 +55,7 @@ class PreferenceTest
     @Test
     void shouldMakeWayForTheVoterInTurnWhenPrioritiesAreEqual()
     {
-        solo.config.turn(4);
+        solo.config.turn = 4;
         solo.start().lead();
         solo.introduce(2, 0);
         solo.introduce(3, 0);
@@ -66,7 +66,8 @@ class PreferenceTest
     @Test
     void shouldGoOnLeadingWhenTheVoterInTurnHasALowerPriority()
     {
-        solo.config.turn(1).priority(1);
+        solo.config.turn = 1;
+        solo.config.priority = 1;
         solo.start().lead();
         solo.introduce(2, 0);
         solo.introduce(3, 1);
@@ -77,7 +78,7 @@ class PreferenceTest
     @Test
     void shouldGoOnLeadingWhenNobodyHasAHigherPriority()
     {
-        solo.config.priority(4);
+        solo.config.priority = 4;
         solo.start().lead();
         solo.introduce(2, 4);
         passWithAnswers(5 * TIMEOUT_MAX_NS);
@@ -118,7 +119,8 @@ class PreferenceTest
     @Test
     void shouldLetASilentVoterLearnUntilItIsBackWhereThatIsWanted()
     {
-        solo.config.demotion(4 * TIMEOUT_MAX_NS, 2);
+        solo.config.demotionTimeoutNs = 4 * TIMEOUT_MAX_NS;
+        solo.config.minVoters = 2;
         solo.start().lead();
         passWithAnswers(3 * TIMEOUT_MAX_NS, 2);
         assertEquals(Configuration.ofVoters(1, 2, 3), configuration(), "not so soon");
@@ -134,7 +136,8 @@ class PreferenceTest
     @Test
     void shouldLetNobodyLearnWhenTooFewWouldVoteOrItIsNotWanted()
     {
-        solo.config.demotion(4 * TIMEOUT_MAX_NS, 3);
+        solo.config.demotionTimeoutNs = 4 * TIMEOUT_MAX_NS;
+        solo.config.minVoters = 3;
         solo.start().lead();
         passWithAnswers(20 * TIMEOUT_MAX_NS, 2);
         assertEquals("[1, 2, 3]", configuration().toString());

@@ -2,6 +2,7 @@ package io.ukehi.internal.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ukehi.internal.raft.Configuration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ class QuorumTest
         final SplittableRandom random = new SplittableRandom(5);
         for (int run = 0; run < 20_000; run++)
         {
-            final int voters = 1 + random.nextInt(RaftConfig.MAX_MEMBERS);
+            final int voters = 1 + random.nextInt(Configuration.MAX_VOTERS);
             final long[] values = new long[voters + random.nextInt(2)];
             for (int i = 0; i < values.length; i++)
             {

@@ -3,7 +3,7 @@ package io.ukehi.internal.consensus;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.function.Consumer;
+import io.ukehi.internal.Invariant;
 import org.junit.jupiter.api.Test;
 
 /** Settings are checked as a whole, once, and a wrong one is named. */
@@ -12,17 +12,17 @@ class RaftConfigTest
     @Test
     void shouldNameWhatIsWrong()
     {
-        refuses("nodeId", config -> config.nodeId(0));
-        refuses("initialCommitIndex", config -> config.initialCommitIndex(-1));
-        refuses("incarnation", config -> config.incarnation(0));
+        new RaftConfig(1, 1, 2, 3).conclude();
+        refuses("member id", new RaftConfig(0, 1, 2, 3));
+        refuses("commit index", new RaftConfig(1, 1, 2, 3).committedTo(-1));
+        final RaftConfig config = new RaftConfig(1, 1, 2, 3);
+        config.incarnation = 0;
+        refuses("incarnation", config);
     }
 
-    private static void refuses(final String part, final Consumer<RaftConfig> change)
+    private static void refuses(final String part, final RaftConfig config)
     {
-        final RaftConfig config = new RaftConfig().nodeId(1).members(1, 2, 3);
-        config.conclude();
-        change.accept(config);
-        final String message = assertThrows(IllegalArgumentException.class, config::conclude).getMessage();
+        final String message = assertThrows(Invariant.Violation.class, config::conclude).getMessage();
         assertTrue(message.contains(part), message);
     }
 }

@@ -273,7 +273,7 @@ class ReadIndexTest
     @Test
     void shouldCountTheLeaseFromWhenTheRoundWasSent()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         leading();
         solo.pass(SoloRaft.HEARTBEAT_NS);
         final long round = lastRound(2);
@@ -298,7 +298,7 @@ class ReadIndexTest
     @Test
     void shouldHaveNoLeaseForTheRestOfTheTermWhenAPeerWasAskedToStand()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         leading();
         assertEquals(1, solo.raft.leaseReadIndex());
         solo.raft.transferLeadership(2);
@@ -316,7 +316,7 @@ class ReadIndexTest
     @Test
     void shouldNotLeadByLeaseAnyMoreWhenItHasSteppedDown()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         leading();
         solo.raft.stepDown();
         assertEquals(-1, solo.raft.leaseReadIndex());
@@ -325,7 +325,7 @@ class ReadIndexTest
     @Test
     void shouldHoldItsVoteBackForATimeoutWhenItHasHeardALeader()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         solo.start();
         solo.pass(SoloRaft.TIMEOUT_MIN_NS - MS);
         solo.raft.step(heartbeat(2, 1, 1, 0));
@@ -344,7 +344,7 @@ class ReadIndexTest
     @Test
     void shouldCountThePromiseFromAClockReadAfterTheMessage()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         solo.start();
         // The process stands still within a cycle: the heartbeat comes long after the clock was read.
         solo.raft.onCycle(solo.nowNs, solo.epochNs);
@@ -362,7 +362,7 @@ class ReadIndexTest
     @Test
     void shouldHoldItsVoteBackForATimeoutWhenItHasJustStarted()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         solo.stored(1, HardStateStore.NO_VOTE).start();
         solo.pass(SoloRaft.TIMEOUT_MIN_NS - MS);
         solo.raft.step(voteRequest(3, VoteKind.VOTE, 2, 5, 1));
@@ -387,7 +387,7 @@ class ReadIndexTest
     @Test
     void shouldHaveNoLeaseWhenTheWallClockShowsASuspension()
     {
-        solo.config.readLease(true);
+        solo.config.isReadLease = true;
         leading();
         solo.epochNs += SoloRaft.TIMEOUT_MIN_NS;
         solo.pass(MS);

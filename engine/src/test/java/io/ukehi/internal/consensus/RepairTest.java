@@ -26,7 +26,8 @@ class RepairTest
     @BeforeEach
     void start()
     {
-        solo.config.incarnation(INCARNATION).initialCommitIndex(4);
+        solo.config.incarnation = INCARNATION;
+        solo.config.initialCommitIndex = 4;
         solo.holding(TERMS).start();
     }
 
@@ -140,7 +141,7 @@ class RepairTest
     @Test
     void shouldEndWhenAnEntryIsNeededThatNobodyGives()
     {
-        solo.config.repairTimeoutNs(100 * MS);
+        solo.config.repairTimeoutNs = 100 * MS;
         solo.log.damage(2);
         solo.log.scrub();
         for (int i = 0; i < 1000; i++)

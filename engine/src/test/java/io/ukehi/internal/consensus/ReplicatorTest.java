@@ -203,7 +203,8 @@ class ReplicatorTest
     void shouldSendEachEntryOnceWhenTheSizeOfAMessageIsLimited(final int maxBytes)
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxAppendBytes(maxBytes).maxInflightBytes(1_000_000);
+        solo.config.maxAppendBytes = maxBytes;
+        solo.config.maxInflightBytes = 1_000_000;
         solo.log.entriesPerSegment(7);
         solo.start().lead().cycle();
         solo.accept(2, 1, 1);
@@ -225,7 +226,8 @@ class ReplicatorTest
     void shouldStopWhenAsManyMessagesAreOutAsItMay()
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxAppendBytes(1).maxInflightMessages(3);
+        solo.config.maxAppendBytes = 1;
+        solo.config.maxInflightMessages = 3;
         solo.start().lead().cycle();
         solo.accept(2, 1, 1);
         solo.sender.clear();
@@ -246,7 +248,8 @@ class ReplicatorTest
     void shouldStopWhenAsManyBytesAreOutAsItMay()
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxAppendBytes(64).maxInflightBytes(128);
+        solo.config.maxAppendBytes = 64;
+        solo.config.maxInflightBytes = 128;
         solo.start().lead().cycle();
         solo.accept(2, 1, 1);
         solo.sender.clear();
@@ -262,7 +265,8 @@ class ReplicatorTest
     void shouldSendAnEntryOnItsOwnWhenItIsLargerThanTheWindow()
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxAppendBytes(64).maxInflightBytes(64);
+        solo.config.maxAppendBytes = 64;
+        solo.config.maxInflightBytes = 64;
         solo.start().lead().cycle();
         solo.accept(2, 1, 1);
         solo.sender.clear();
@@ -428,7 +432,8 @@ class ReplicatorTest
     void shouldGoOnAtTheFirstEntryWhenTheLogIsPurgedBeyondThePeer(final boolean isStreaming)
     {
         final SoloRaft solo = new SoloRaft(3);
-        solo.config.maxAppendBytes(1).maxInflightMessages(1);
+        solo.config.maxAppendBytes = 1;
+        solo.config.maxInflightMessages = 1;
         solo.start().lead().cycle();
         if (isStreaming)
         {

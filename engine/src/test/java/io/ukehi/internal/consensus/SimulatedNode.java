@@ -61,18 +61,19 @@ public final class SimulatedNode implements RaftInvariants.Replica
         final SimulatedCluster.Settings settings = cluster.settings();
         incarnation++;
         tokens = new FencingTokenState(settings.maxSequence);
-        final RaftConfig config = new RaftConfig()
-            .nodeId(id)
-            .configuration(cluster.firstConfiguration(id), 0)
-            .electionTimeoutNs(settings.electionTimeoutMinNs, settings.electionTimeoutMaxNs)
-            .heartbeatIntervalNs(settings.heartbeatIntervalNs)
-            .maxAppendBytes(settings.maxAppendBytes)
-            .maxInflightBytes(settings.maxInflightBytes)
-            .maxInflightMessages(settings.maxInflightMessages)
-            .slowDiskNs(settings.slowDiskThresholdNs, settings.slowDiskTimeoutNs)
-            .randomSeed(settings.seed * 31 + id + 1000 * incarnation)
-            .incarnation(incarnation)
-            .initialCommitIndex(log.commitMark());
+        final RaftConfig config = new RaftConfig(id);
+        config.configuration = cluster.firstConfiguration(id);
+        config.electionTimeoutMinNs = settings.electionTimeoutMinNs;
+        config.electionTimeoutMaxNs = settings.electionTimeoutMaxNs;
+        config.heartbeatIntervalNs = settings.heartbeatIntervalNs;
+        config.maxAppendBytes = settings.maxAppendBytes;
+        config.maxInflightBytes = settings.maxInflightBytes;
+        config.maxInflightMessages = settings.maxInflightMessages;
+        config.slowDiskThresholdNs = settings.slowDiskThresholdNs;
+        config.slowDiskTimeoutNs = settings.slowDiskTimeoutNs;
+        config.randomSeed = settings.seed * 31 + id + 1000 * incarnation;
+        config.incarnation = incarnation;
+        config.initialCommitIndex = log.commitMark();
         log.entriesPerSegment(settings.entriesPerSegment);
         final Listener listener = new Listener();
         raft = new Raft(config, log, hardState, doubt, tokens, sender, listener, listener);

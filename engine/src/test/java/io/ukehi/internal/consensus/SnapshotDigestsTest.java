@@ -22,7 +22,7 @@ class SnapshotDigestsTest
     private final List<Long> differences = new ArrayList<>();
     private final RecordingSender sender = new RecordingSender(1);
     private final Raft raft = new Raft(
-        new RaftConfig().nodeId(1).members(1, 2, 3), new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE,
+        new RaftConfig(1, 1, 2, 3), new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE,
         new io.ukehi.fencing.FencingTokenState(), sender, (role, term, leaderId) -> {}, new RaftEvents()
         {
             @Override

@@ -68,7 +68,7 @@ final class SoloRaft implements RaftListener, RaftEvents
             members[i] = i + 1;
         }
         sender = new RecordingSender(nodeId);
-        config = new RaftConfig().nodeId(nodeId).members(members).randomSeed(nodeId);
+        config = new RaftConfig(nodeId, members);
     }
 
     /** A log that is durable from its entries' terms; the stored term is at least that of the last entry. */
@@ -290,7 +290,7 @@ final class SoloRaft implements RaftListener, RaftEvents
 
     private int peer(final int position)
     {
-        return position + 1 < config.nodeId() ? position + 1 : position + 2;
+        return position + 1 < config.nodeId ? position + 1 : position + 2;
     }
 
     /** Terms of the log's entries. */
@@ -342,7 +342,7 @@ final class SoloRaft implements RaftListener, RaftEvents
         final PeerMessage.VoteReply reply = sender.last(PeerMessage.VoteReply.class);
         assertEquals(
             new PeerMessage.VoteReply(
-                config.nodeId(), candidate, kind, raft.term(), term, reply.granted()), reply);
+                config.nodeId, candidate, kind, raft.term(), term, reply.granted()), reply);
         return reply.granted();
     }
 }

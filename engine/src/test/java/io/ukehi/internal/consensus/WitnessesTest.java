@@ -28,7 +28,8 @@ class WitnessesTest
         memory.isCopy(isCopy);
         memory.lifeOf(2, 2001, 1);
         memory.lifeOf(3, 3001, 1);
-        solo.config.witnesses(TIMEOUT_NS, false);
+        solo.config.witnessTimeoutNs = TIMEOUT_NS;
+        solo.config.isWitnessRequired = false;
         solo.start(memory);
     }
 

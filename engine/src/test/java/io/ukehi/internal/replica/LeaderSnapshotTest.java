@@ -49,7 +49,7 @@ class LeaderSnapshotTest extends ReplicaHarness
 
     private void lead(final int stateLength, final long entries, final long intervalNs)
     {
-        replica = new Replica(new RaftConfig().nodeId(1).members(1, 2, 3), log, hardState, DoubtStore.NONE, sender,
+        replica = new Replica(new RaftConfig(1, 1, 2, 3), log, hardState, DoubtStore.NONE, sender,
             new Simple(new UnsafeBuffer(new byte[stateLength])), new ReplicaLimits(1000), told)
             .snapshots(store, new SnapshotPolicy(entries, 0, intervalNs, 0, 1000, 1000, 1 << 20));
         replica.start();

@@ -55,7 +55,7 @@ class LockOverLeadersTest
             this.id = id;
             this.originNs = id * 1_000_000 * SECOND;
             this.replica = new Replica(
-                new RaftConfig().nodeId(id).members(1, 2, 3).randomSeed(id), new InMemoryLog(),
+                new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
                 new KvStateMachine(), new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL), this);

@@ -129,8 +129,8 @@ abstract class PushHarness
             .durability(Durability.BATCH).logId(5).bootId(1), () -> nowNs);
         store = SnapshotStore.open(disk, new SnapshotConfig(1, 1, 512, 2));
         final long snapshotIndex = SnapshotStart.reconcile(store, wal);
-        final RaftConfig config = new RaftConfig().nodeId(1).members(1).incarnation(1)
-            .initialCommitIndex(Math.max(snapshotIndex, wal.recovery().commitIndex()));
+        final RaftConfig config = new RaftConfig(1, 1)
+            .committedTo(Math.max(snapshotIndex, wal.recovery().commitIndex()));
         if (snapshotIndex > 0)
         {
             final byte[] members = store.newest().members();

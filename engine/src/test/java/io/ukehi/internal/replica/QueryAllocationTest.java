@@ -51,8 +51,10 @@ class QueryAllocationTest
     void shouldAllocateNothingWhenAskedInEveryWay()
     {
         final KvStateMachine store = new KvStateMachine();
+        final RaftConfig config = new RaftConfig(1, 1);
+        config.isReadLease = true;
         final Replica replica = new Replica(
-            new RaftConfig().nodeId(1).members(1).readLease(true), new InMemoryLog(), new InMemoryHardState(),
+            config, new InMemoryLog(), new InMemoryHardState(),
             DoubtStore.NONE, new RecordingSender(1), store, new ReplicaLimits(1024), new Counter());
         replica.start();
         while (Role.LEADER != replica.raft().role() || 0 == replica.appliedIndex())

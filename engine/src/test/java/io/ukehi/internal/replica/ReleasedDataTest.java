@@ -100,11 +100,10 @@ class ReleasedDataTest
                 assertTrue(snapshotIndex > 0);
                 final byte[] members = snapshots.newest().members();
                 final Replica replica = new Replica(
-                    new RaftConfig().nodeId(owner.memberId()).incarnation(1)
-                        .members(owner.memberId())
+                    new RaftConfig(owner.memberId(), owner.memberId())
                         .configuration(
                             Configuration.decode(new UnsafeBuffer(members), 0, members.length), snapshotIndex)
-                        .initialCommitIndex(Math.max(snapshotIndex, log.recovery().commitIndex())),
+                        .committedTo(Math.max(snapshotIndex, log.recovery().commitIndex())),
                     log, member.hardState(), member.doubt(),
                     new RecordingSender(owner.memberId()), machine, new ReplicaLimits(1024),
                     new IgnoringListener())

@@ -185,7 +185,7 @@ abstract class ReplicaHarness
             members[i] = i + 1;
         }
         replica = new Replica(
-            new RaftConfig().nodeId(1).members(members).initialCommitIndex(committed), log, hardState,
+            new RaftConfig(1, members).committedTo(committed), log, hardState,
             DoubtStore.NONE, sender, machine,
             new ReplicaLimits(applyLimit, pendingLimit, 1000, FencingToken.MAX_PART), told);
         replica.start();

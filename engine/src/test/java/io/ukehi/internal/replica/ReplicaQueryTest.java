@@ -41,7 +41,7 @@ class ReplicaQueryTest
     private final InMemoryLog log = new InMemoryLog();
     private final InMemoryHardState hardState = new InMemoryHardState();
     private final RecordingSender sender = new RecordingSender(1);
-    private final RaftConfig config = new RaftConfig().nodeId(1).members(1, 2, 3);
+    private final RaftConfig config = new RaftConfig(1, 1, 2, 3);
     private final List<String> ends = new ArrayList<>();
     private StateMachine machine = new Counting();
     private int readQueueLength = 64 * 1024;
@@ -97,7 +97,7 @@ class ReplicaQueryTest
 
     private void start(final long committed, final int applyLimit)
     {
-        config.initialCommitIndex(committed);
+        config.initialCommitIndex = committed;
         replica = new Replica(
             config, log, hardState, DoubtStore.NONE, sender, machine,
             new ReplicaLimits(
@@ -200,7 +200,7 @@ class ReplicaQueryTest
     @Test
     void shouldAnswerNoLaterReadWhenALeaderWasPausedForTenTimeouts()
     {
-        config.readLease(true);
+        config.isReadLease = true;
         lead();
         ask(Consistency.LINEARIZABLE);
         ask(Consistency.LEASE);
@@ -226,7 +226,7 @@ class ReplicaQueryTest
     @Test
     void shouldNotAnswerByALeaseOfATimeThatWasReadBeforeTheQueryCame()
     {
-        config.readLease(true);
+        config.isReadLease = true;
         lead();
         replica.onCycle(nowNs, nowNs);
         // Here the process stands still, and another leads by the time the query is asked.
@@ -246,7 +246,7 @@ class ReplicaQueryTest
     @Test
     void shouldAnswerByLeaseInTheNextCycleWithoutAsking()
     {
-        config.readLease(true);
+        config.isReadLease = true;
         lead();
         sender.clear();
         ask(Consistency.LEASE);

@@ -62,8 +62,8 @@ class ReplicaSnapshotTest
         final HardStateFile hardState = HardStateFile.open(disk);
         open();
         final long snapshotIndex = SnapshotStart.reconcile(store, wal);
-        final RaftConfig config = new RaftConfig().nodeId(1).members(1).incarnation(1)
-            .initialCommitIndex(Math.max(snapshotIndex, wal.recovery().commitIndex()));
+        final RaftConfig config = new RaftConfig(1, 1)
+            .committedTo(Math.max(snapshotIndex, wal.recovery().commitIndex()));
         if (snapshotIndex > 0)
         {
             final byte[] members = store.newest().members();

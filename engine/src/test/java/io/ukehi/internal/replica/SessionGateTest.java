@@ -158,7 +158,7 @@ class SessionGateTest
     {
         counter.count = 0;
         replica = new Replica(
-            new RaftConfig().nodeId(1).members(1).initialCommitIndex(committed), log, hardState,
+            new RaftConfig(1, 1).committedTo(committed), log, hardState,
             DoubtStore.NONE, new RecordingSender(1), counter,
             new ReplicaLimits(1000, pendingLimit, 100_000, FencingToken.MAX_PART, limits,
                 ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT, pendingLength),

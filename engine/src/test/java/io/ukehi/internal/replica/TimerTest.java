@@ -102,7 +102,7 @@ class TimerTest
         {
             this.id = id;
             this.replica = new Replica(
-                new RaftConfig().nodeId(id).members(1, 2, 3).randomSeed(id), new InMemoryLog(),
+                new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
                 alarms, new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL), this);
