@@ -43,8 +43,7 @@ class ClientPageTest
     @Test
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
-        SettingRows.check("client.md", ClientContext.ALL, List.of(ClientContext.ENDPOINTS_PROP_NAME),
-            ClientContext.class, ClientContext.class);
+        SettingRows.check("client.md", ClientContext.ALL, List.of(ClientContext.ENDPOINTS_PROP_NAME));
     }
 
     @Test

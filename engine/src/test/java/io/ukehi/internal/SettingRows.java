@@ -6,21 +6,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The rows of settings in the book. They follow from the declarations and from the Javadoc below each; only links are
- * added in the book.
+ * The rows of settings in the manual. Name, default and range follow from the declarations. The meaning is free text.
  */
 public final class SettingRows
 {
     private static final Path BOOK = Path.of("..", "src", "site", "markdown");
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `ukehi\\.[a-z.]+` \\|.*$");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `ukehi\\.[a-z.]+` \\|[^|]*\\|[^|]*\\|(?= *[^| ])");
     private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\([^)]*\\)");
-    private static final Pattern DECLARATION = Pattern.compile("(?s)PROP_NAME = \"([^\"]+)\";.*?/\\*\\*(.*?)\\*/");
 
     private SettingRows()
     {
@@ -31,23 +28,16 @@ public final class SettingRows
      *
      * @param page     name of the file.
      * @param required properties that have no default.
-     * @param sources  types that declare the settings.
      */
-    public static void check(
-        final String page, final SettingList settings, final List<String> required, final Class<?>... sources)
+    public static void check(final String page, final SettingList settings, final List<String> required)
         throws IOException
     {
-        final StringBuilder source = new StringBuilder();
-        for (final Class<?> type : sources)
-        {
-            source.append(Files.readString(Path.of("src/main/java", type.getName().replace('.', '/') + ".java")));
-        }
         final StringBuilder rows = new StringBuilder();
         for (final Setting<?> setting : settings)
         {
             rows.append("| `").append(setting.property()).append("` | ")
                 .append(required.contains(setting.property()) ? "required" : fallback(setting)).append(" | ")
-                .append(values(setting)).append(" | ").append(meaning(setting, source)).append(" |\n");
+                .append(values(setting)).append(" | meaning\n");
         }
         final String told = LINK.matcher(Files.readString(BOOK.resolve(page))).replaceAll("$1");
         assertEquals(sorted(rows.toString()), sorted(told));
@@ -69,19 +59,5 @@ public final class SettingRows
     {
         return setting.values().replace("one of ", "").replace("a whole ", "").replace("a number of ", "")
             .replace("a time with its unit", "time");
-    }
-
-    private static String meaning(final Setting<?> setting, final CharSequence source)
-    {
-        final Matcher declaration = DECLARATION.matcher(source);
-        while (declaration.find())
-        {
-            if (declaration.group(1).equals(setting.property()))
-            {
-                return declaration.group(2).replaceAll("\\s+\\* |\\s+", " ").strip()
-                    .replaceAll("\\{@code ([^}]+)}", "`$1`").replace("&lt;", "<").replaceAll("\\.$", "");
-            }
-        }
-        throw new AssertionError(setting.property() + " has no Javadoc");
     }
 }

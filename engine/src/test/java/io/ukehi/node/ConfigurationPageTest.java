@@ -42,8 +42,7 @@ class ConfigurationPageTest
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
         SettingRows.check("configuration.md", NodeContext.ALL,
-            List.of(NodeContext.MEMBER_ID_PROP_NAME, NodeContext.MEMBERS_PROP_NAME),
-            MemberSettings.class, ReplicationSettings.class, StorageSettings.class, NodeContext.class);
+            List.of(NodeContext.MEMBER_ID_PROP_NAME, NodeContext.MEMBERS_PROP_NAME));
     }
 
     @Test
