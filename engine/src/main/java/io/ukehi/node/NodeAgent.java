@@ -51,8 +51,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final ErrorLog errors;
     private final DropCounters drops;
     private final EmbeddedCommands commands;
-    private final EmbeddedQueries<QueryResult> queries;
-    private final EmbeddedAdmin<AdminResult> requests;
+    private final EmbeddedRequests requests;
     final ReplicaEvents events;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final ClientPresence clientPresence = this::isClientPresent;
@@ -87,8 +86,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         errors = parts.errors;
         drops = parts.drops;
         commands = parts.commands;
-        queries = parts.queries;
-        requests = parts.admin;
+        requests = parts.requests;
     }
 
     /** Sets the parts that need the agent themselves. */
@@ -174,9 +172,9 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         workCount += peers.poll(PEER_FRAGMENT_LIMIT);
         workCount += gateway.poll(clients, CLIENT_FRAGMENT_LIMIT);
         workCount += commands.poll(commandProposer, COMMAND_LIMIT);
-        workCount += queries.poll(replica, COMMAND_LIMIT);
+        workCount += requests.poll(replica, admin, COMMAND_LIMIT);
         setInterruptAside();
-        workCount += requests.poll(admin) + admin.doWork(nowNs);
+        workCount += admin.doWork(nowNs);
         if (driver.isOpen())
         {
             workCount += replica.gate().doWork(nowNs, clientPresence);
@@ -390,7 +388,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         closePart(replica::stop);
         closePart(commands::close);
-        closePart(queries::close);
         closePart(admin::close);
         // Readers of this counter refuse new work from now on.
         counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);

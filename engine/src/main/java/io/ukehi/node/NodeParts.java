@@ -19,7 +19,6 @@ import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.log.LogFlusher;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.StageProbe;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
@@ -83,8 +82,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     private final AtomicLongArray dropCounts = new AtomicLongArray(DropReason.values().length);
     final DropCounters drops = new DropCounters(reason -> dropCounts.incrementAndGet(reason.ordinal()));
     final EmbeddedCommands commands;
-    final EmbeddedQueries<QueryResult> queries;
-    final EmbeddedAdmin<AdminResult> admin = new EmbeddedAdmin<>(AdminResult::new);
+    final EmbeddedRequests requests;
     final NodeDriver driver;
     final NodeAeron aeron;
     final NodeStorage storage;
@@ -122,8 +120,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             // Negative, because ids of clients' sessions are positive.
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
-        this.queries = new EmbeddedQueries<>(
-            commands.sessionId(), QueryResult::new, ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT);
+        this.requests = new EmbeddedRequests(commands.sessionId());
         this.closing = new Closing("member " + context.memberId(), this, clock, CALLBACK_PATIENCE_NS);
     }
 
@@ -255,10 +252,10 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         final MemberLinks links = new MemberLinks(
             aeron, errors, storage.overrides(replica.raft()), storage::forgetAddresses);
         links.onConfiguration(replica.raft().configuration(), replica.raft().configurationIndex());
-        final NodeAdmin requests = new NodeAdmin(
+        final NodeAdmin admin = new NodeAdmin(
             context.memberId(), replica, links, CHANGE_PATIENCE * context.electionTimeoutMaxNs(), events, clock);
-        listener.wire(replica, requests);
-        agent.wire(replica, requests);
+        listener.wire(replica, admin);
+        agent.wire(replica, admin);
     }
 
     private void start()
@@ -389,7 +386,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             return;
         }
         final CompletableFuture<AdminResult> begun =
-            admin.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
+            requests.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
         final long deadlineNs = clock.nanoTime() + context.electionTimeoutMaxNs();
         while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
             clock.nanoTime() - deadlineNs < 0 && !(begun.isDone() && !begun.join().isSuccess()))

@@ -31,7 +31,7 @@ final class ReplicaEvents implements ReplicaListener
     private final NodeCounters counters;
     private final ErrorLog errors;
     private final EmbeddedCommands commands;
-    private final EmbeddedQueries<QueryResult> queries;
+    private final EmbeddedRequests requests;
     private final EventHistory events;
     /** The newest members in the log, committed or not. For any thread. */
     volatile Configuration configuration = Configuration.NONE;
@@ -51,7 +51,7 @@ final class ReplicaEvents implements ReplicaListener
         counters = parts.counters;
         errors = parts.errors;
         commands = parts.commands;
-        queries = parts.queries;
+        requests = parts.requests;
         events = parts.events;
     }
 
@@ -187,7 +187,7 @@ final class ReplicaEvents implements ReplicaListener
     {
         if (sessionId == commands.sessionId())
         {
-            queries.onEnded(correlationId, code, index, reply, offset, length);
+            requests.onQueryEnded(correlationId, code, index, reply, offset, length);
         }
         else
         {

@@ -281,7 +281,7 @@ final class ServedNode implements ServedMember
     public Outcome administer(final AdminOperation operation, final int memberId, final String address)
         throws InterruptedException
     {
-        final CompletableFuture<AdminResult> answer = parts.admin.ask(operation, memberId, address);
+        final CompletableFuture<AdminResult> answer = parts.requests.ask(operation, memberId, address);
         parts.wake();
         try
         {

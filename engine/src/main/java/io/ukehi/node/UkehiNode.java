@@ -117,7 +117,7 @@ public final class UkehiNode implements AutoCloseable
         final int offset,
         final int length)
     {
-        return handedOver(parts.queries.query(consistency, maxLagNs, buffer, offset, length));
+        return handedOver(parts.requests.query(consistency, maxLagNs, buffer, offset, length));
     }
 
     /**
@@ -134,19 +134,19 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<AdminResult> addMember(final String member)
     {
-        return handedOver(parts.admin.ask(AdminOperation.ADD_MEMBER, 0, member));
+        return ask(AdminOperation.ADD_MEMBER, 0, member);
     }
 
     /** Makes a node a learner: it gets the log and does not vote. Also turns a voter into a learner. */
     public CompletableFuture<AdminResult> addLearner(final String member)
     {
-        return handedOver(parts.admin.ask(AdminOperation.ADD_LEARNER, 0, member));
+        return ask(AdminOperation.ADD_LEARNER, 0, member);
     }
 
     /** Makes a learner a voter when it has caught up. */
     public CompletableFuture<AdminResult> promote(final int memberId)
     {
-        return handedOver(parts.admin.ask(AdminOperation.PROMOTE_MEMBER, memberId, ""));
+        return ask(AdminOperation.PROMOTE_MEMBER, memberId, "");
     }
 
     /**
@@ -155,13 +155,13 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<AdminResult> removeMember(final int memberId)
     {
-        return handedOver(parts.admin.ask(AdminOperation.REMOVE_MEMBER, memberId, ""));
+        return ask(AdminOperation.REMOVE_MEMBER, memberId, "");
     }
 
     /** Replaces a member by a node, in one change, when the node has caught up. */
     public CompletableFuture<AdminResult> replaceMember(final int memberId, final String member)
     {
-        return handedOver(parts.admin.ask(AdminOperation.REPLACE_MEMBER, memberId, member));
+        return ask(AdminOperation.REPLACE_MEMBER, memberId, member);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<AdminResult> members()
     {
-        return handedOver(parts.admin.ask(AdminOperation.LIST_MEMBERS, 0, ""));
+        return ask(AdminOperation.LIST_MEMBERS, 0, "");
     }
 
     /**
@@ -184,13 +184,18 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<AdminResult> transferLeadership(final int memberId)
     {
-        return handedOver(parts.admin.ask(AdminOperation.TRANSFER_LEADERSHIP, memberId, ""));
+        return ask(AdminOperation.TRANSFER_LEADERSHIP, memberId, "");
     }
 
     /** Gives up leadership. The next leader may be any voter, also this one. */
     public CompletableFuture<AdminResult> stepDown()
     {
-        return handedOver(parts.admin.ask(AdminOperation.STEP_DOWN, 0, ""));
+        return ask(AdminOperation.STEP_DOWN, 0, "");
+    }
+
+    private CompletableFuture<AdminResult> ask(final AdminOperation operation, final int memberId, final String member)
+    {
+        return handedOver(parts.requests.ask(operation, memberId, member));
     }
 
     /** Wakes the duty cycle, which may be asleep. */

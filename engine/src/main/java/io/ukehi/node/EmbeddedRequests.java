@@ -1,0 +1,163 @@
+package io.ukehi.node;
+
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.ReplicaLimits;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Passes the embedding program's queries and administrative requests from any thread to the duty cycle, and completes
+ * their futures. Unlike commands, they allocate.
+ */
+final class EmbeddedRequests
+{
+    /** Bytes of queries that may wait for the duty cycle, with what each one takes besides. */
+    private static final int QUEUE_LENGTH = ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT;
+    private static final int OVERHEAD_LENGTH = 24;
+    private static final byte[] NO_BYTES = {};
+
+    private final ManyToOneConcurrentLinkedQueue<BiConsumer<Replica, NodeAdmin>> queue =
+        new ManyToOneConcurrentLinkedQueue<>();
+    private final AtomicLong nextId = new AtomicLong(1);
+    private final AtomicLong queuedLength = new AtomicLong();
+    private final Map<Long, CompletableFuture<QueryResult>> queries = new ConcurrentHashMap<>();
+    private final Set<CompletableFuture<AdminResult>> asked = ConcurrentHashMap.newKeySet();
+    private final long sessionId;
+    private volatile boolean isClosed;
+
+    /** @param sessionId of the embedding program at the replica. */
+    EmbeddedRequests(final long sessionId)
+    {
+        this.sessionId = sessionId;
+    }
+
+    /** Any thread: as {@link UkehiNode#query}. */
+    CompletableFuture<QueryResult> query(
+        final Consistency consistency,
+        final long maxLagNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        Objects.requireNonNull(consistency, "consistency");
+        if (length > QUEUE_LENGTH / 8)
+        {
+            return CompletableFuture.completedFuture(refusal(QueryCode.REJECTED_TOO_LARGE));
+        }
+        final UnsafeBuffer copy = new UnsafeBuffer(bytes(buffer, offset, length));
+        if (isClosed || queuedLength.addAndGet(OVERHEAD_LENGTH + length) > QUEUE_LENGTH)
+        {
+            queuedLength.addAndGet(-OVERHEAD_LENGTH - length);
+            return CompletableFuture.completedFuture(
+                refusal(isClosed ? QueryCode.REJECTED_NO_LEADER : QueryCode.REJECTED_BACK_PRESSURED));
+        }
+        final CompletableFuture<QueryResult> future = new CompletableFuture<>();
+        final long id = nextId.getAndIncrement();
+        queries.put(id, future);
+        handOver((replica, admin) ->
+        {
+            queuedLength.addAndGet(-OVERHEAD_LENGTH - length);
+            final QueryCode code = replica.query(sessionId, id, consistency, maxLagNs, copy, 0, length);
+            if (QueryCode.ANSWERED != code)
+            {
+                onQueryEnded(id, code, 0, copy, 0, 0);
+            }
+        });
+        return future;
+    }
+
+    /** Any thread: as {@link NodeAdmin#ask}. */
+    CompletableFuture<AdminResult> ask(final AdminOperation operation, final int targetId, final String member)
+    {
+        final CompletableFuture<AdminResult> future = new CompletableFuture<>();
+        asked.add(future);
+        handOver((replica, admin) ->
+        {
+            admin.ask(operation, targetId, member, (code, text) -> future.complete(new AdminResult(code, text)));
+            asked.remove(future);
+        });
+        return future;
+    }
+
+    private void handOver(final BiConsumer<Replica, NodeAdmin> request)
+    {
+        if (isClosed)
+        {
+            // The duty cycle may have ended the open requests before this one was among them.
+            close();
+        }
+        else
+        {
+            queue.offer(request);
+        }
+    }
+
+    /** Duty-cycle thread: passes requests on, up to a limit. Returns their number. */
+    int poll(final Replica replica, final NodeAdmin admin, final int limit)
+    {
+        int count = 0;
+        for (BiConsumer<Replica, NodeAdmin> request; count < limit && null != (request = queue.poll()); count++)
+        {
+            request.accept(replica, admin);
+        }
+        return count;
+    }
+
+    /** Duty-cycle thread. */
+    void onQueryEnded(
+        final long id,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+        final CompletableFuture<QueryResult> future = queries.remove(id);
+        if (null != future)
+        {
+            future.complete(new QueryResult(code, index, bytes(reply, offset, length)));
+        }
+    }
+
+    /** Ends all open requests without an answer. The duty cycle calls it last. */
+    void close()
+    {
+        isClosed = true;
+        for (final Long id : queries.keySet())
+        {
+            onQueryEnded(id, QueryCode.REJECTED_NO_LEADER, 0, null, 0, 0);
+        }
+        for (final CompletableFuture<AdminResult> future : asked)
+        {
+            asked.remove(future);
+            future.complete(new AdminResult(AdminCode.STOPPED, ""));
+        }
+    }
+
+    private static byte[] bytes(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        if (length > 0)
+        {
+            buffer.getBytes(offset, bytes);
+        }
+        return bytes;
+    }
+
+    private static QueryResult refusal(final QueryCode code)
+    {
+        return new QueryResult(code, 0, NO_BYTES);
+    }
+}
