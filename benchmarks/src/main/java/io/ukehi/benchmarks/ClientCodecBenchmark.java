@@ -1,6 +1,5 @@
 package io.ukehi.benchmarks;
 
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
@@ -9,7 +8,6 @@ import io.ukehi.internal.aeron.MessageSeal;
 import io.ukehi.internal.transport.ClientAdapter;
 import io.ukehi.internal.transport.ClientMessageEncoder;
 import io.ukehi.internal.transport.ClientRequest;
-import io.ukehi.internal.transport.ClientRequests;
 import io.ukehi.internal.transport.DropCounters;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -53,9 +51,8 @@ public class ClientCodecBenchmark
     @Param({"1", "16"})
     public int count;
 
-    private final Sum sum = new Sum();
     private final DropCounters drops = new DropCounters();
-    private final ClientAdapter adapter = new ClientAdapter(CLUSTER_ID, GROUP_ID, sum, drops);
+    private final ClientAdapter adapter = new ClientAdapter(CLUSTER_ID, GROUP_ID, drops);
     private final ClientMessageEncoder encoder =
         new ClientMessageEncoder(CLUSTER_ID, GROUP_ID, NODE_ID, MAX_COMMAND_LENGTH);
     private UnsafeBuffer command;
@@ -84,17 +81,24 @@ public class ClientCodecBenchmark
         new MessageSeal().seal(command, 0, command.capacity());
         reply = new UnsafeBuffer(ByteBuffer.allocateDirect(ClientMessageEncoder.REPLY_HEAD_LENGTH +
             count * ClientMessageEncoder.replyRecordLength(length)));
-        if (Action.CONTINUE != decodeCommands() || 0 != drops.total() || 0 == sum.total)
+        if (0 == decodeCommands() || 0 != drops.total())
         {
             throw new IllegalStateException("dropped good commands");
         }
     }
 
-    /** Checks and decodes a message of commands, up to the call of the node for each. */
+    /** Checks and decodes a message of commands. */
     @Benchmark
-    public Action decodeCommands()
+    public long decodeCommands()
     {
-        return adapter.onMessage(command, 0, command.capacity());
+        final ClientRequest request = adapter.read(command, 0, command.capacity());
+        long total = 0;
+        while (adapter.nextCommand())
+        {
+            total += request.clientId + request.correlationId + request.buffer.getLong(request.offset) +
+                request.length;
+        }
+        return total;
     }
 
     /** Gathers replies, with the state machine's bytes, in a message, and seals it. */
@@ -111,19 +115,5 @@ public class ClientCodecBenchmark
         }
         encoder.sealReply(reply, 0, at, 5);
         return at;
-    }
-
-    /** Takes what it is given, so that nothing can be left out. */
-    private static final class Sum implements ClientRequests
-    {
-        long total;
-
-        @Override
-        public Action onRequest(final ClientRequest request)
-        {
-            total += request.clientId + request.correlationId + request.buffer.getLong(request.offset) +
-                request.length;
-            return Action.CONTINUE;
-        }
     }
 }

@@ -294,7 +294,7 @@ final class MutantCatalogue
         add(26, "a read is answered though leadership has moved", "internal/replica/PendingReads",
             "        if (LOST == verdictIndexes[slot])\n", "        if (false)\n");
         add(27, "a lease outlives what voters promise", "internal/consensus/RaftConfig",
-            "return electionTimeoutMinNs - readLeaseMarginNs();", "return 2 * electionTimeoutMaxNs;");
+            "return electionTimeoutMinNs - leaseMarginNs();", "return 2 * electionTimeoutMaxNs;");
         add(27, "a leader that hears a majority has a lease", "internal/consensus/ReadRounds",
             "replicators.answeredAgeNs() >= state.config.readLeaseNs()",
             "replicators.reached(peer -> -peer.silentNs(), 0) < -state.config.electionTimeoutMaxNs");

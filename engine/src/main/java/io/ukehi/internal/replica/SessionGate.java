@@ -194,7 +194,18 @@ public final class SessionGate
         {
             return Refusal.FORGED.code;
         }
-        return propose(session, sequence, firstUnanswered, payload, offset, length);
+        final long verdict = admit(session, sequence, firstUnanswered, length);
+        if (verdict <= DONE)
+        {
+            return verdict;
+        }
+        final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
+        if (index > 0)
+        {
+            session.onProposed(raft.term(), sequence, length - BLOCK_LENGTH);
+            pending.add(index, raft.term(), session.id(), sequence, length);
+        }
+        return index;
     }
 
     private long noSession(final long sessionId)
@@ -208,13 +219,8 @@ public final class SessionGate
         return Refusal.NO_SESSION.code;
     }
 
-    private long propose(
-        final SessionState session,
-        final long sequence,
-        final long firstUnanswered,
-        final DirectBuffer payload,
-        final int offset,
-        final int length)
+    /** Returns 1 if the command belongs into the log now; otherwise {@link #DONE} or a refusal. */
+    private long admit(final SessionState session, final long sequence, final long firstUnanswered, final int length)
     {
         final long term = raft.term();
         if (sequence < session.nextToPropose(term))
@@ -242,13 +248,7 @@ public final class SessionGate
         {
             return Refusal.SESSION_BUSY.code;
         }
-        final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
-        if (index > 0)
-        {
-            session.onProposed(term, sequence, length - BLOCK_LENGTH);
-            pending.add(index, term, session.id(), sequence, length);
-        }
-        return index;
+        return 1;
     }
 
     /** Commands pass one at a time for a while, so that renewals of locks outlast the sessions that fill the memory. */

@@ -1,9 +1,5 @@
 package io.ukehi.internal.transport;
 
-import static io.aeron.logbuffer.ControlledFragmentHandler.Action.ABORT;
-import static io.aeron.logbuffer.ControlledFragmentHandler.Action.CONTINUE;
-
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminRequestDecoder;
 import io.ukehi.codecs.client.CloseDecoder;
@@ -27,8 +23,8 @@ import org.agrona.DirectBuffer;
  * Checks and decodes clients' messages. The counterpart of {@link ClientMessageEncoder}.
  * <p>
  * It drops messages that are damaged or of another schema, cluster or group, and counts them by {@link DropReason}. No
- * bytes from the network make this class throw. It passes on exceptions of {@link ClientRequests}, which are failures
- * of this node. The records in a Command never grow, since each holds the payload of a log entry.
+ * bytes from the network make this class throw. The records in a Command never grow, since each holds the payload of
+ * a log entry.
  * <p>
  * Owned by the duty-cycle thread. Messages that carry a channel allocate, others do not.
  */
@@ -54,7 +50,6 @@ public final class ClientAdapter
     private static final AdminOperation[] OPERATIONS = AdminOperation.values();
     private static final SourceKind[] SOURCES = SourceKind.values();
 
-    private final ClientRequests requests;
     private final DropCounters drops;
     private final Envelope envelope;
     private final ClientRequest request = new ClientRequest();
@@ -64,11 +59,12 @@ public final class ClientAdapter
     private final QueryDecoder query = new QueryDecoder();
     private final SubscribeDecoder subscribe = new SubscribeDecoder();
     private final StatusRequestDecoder statusRequest = new StatusRequestDecoder();
+    /** The commands of the present message that are not read yet. */
+    private int commandsOffset;
+    private int commandsEnd;
 
-    public ClientAdapter(
-        final long clusterId, final int groupId, final ClientRequests requests, final DropCounters drops)
+    public ClientAdapter(final long clusterId, final int groupId, final DropCounters drops)
     {
-        this.requests = requests;
         this.drops = drops;
         this.envelope = new Envelope(
             MessageHeaderDecoder.SCHEMA_ID, MessageHeaderDecoder.SCHEMA_VERSION, ClientAdapter::blockLength,
@@ -76,14 +72,14 @@ public final class ClientAdapter
     }
 
     /**
-     * Handles one complete message.
+     * Reads one complete message. Of a message with commands, {@link #nextCommand()} reads each one.
      *
      * @param buffer with the message, valid during the call.
      * @param offset of the message in bytes.
      * @param length in bytes, 0 or more; within the buffer.
-     * @return ABORT if the same message must be offered again, else CONTINUE.
+     * @return the request, which is reused; null if the message is dropped.
      */
-    public Action onMessage(final DirectBuffer buffer, final int offset, final int length)
+    public ClientRequest read(final DirectBuffer buffer, final int offset, final int length)
     {
         DropReason fault = envelope.open(buffer, offset, length);
         fault = null == fault ? envelope.check(buffer, offset, length) : fault;
@@ -91,12 +87,28 @@ public final class ClientAdapter
         if (null != fault)
         {
             drops.increment(fault);
-            return CONTINUE;
+            return null;
         }
-        final Action action = ClientRequest.Type.COMMAND == request.type ?
-            onCommands(buffer, offset + HEADER_LENGTH + envelope.blockLength(), offset + length) :
-            requests.onRequest(request);
-        return ABORT == action ? ABORT : CONTINUE;
+        request.buffer = buffer;
+        commandsOffset = offset + HEADER_LENGTH + envelope.blockLength();
+        commandsEnd = offset + length;
+        return request;
+    }
+
+    /** Puts the next command of the message into its request. Returns false after the last one. */
+    public boolean nextCommand()
+    {
+        if (commandsOffset >= commandsEnd)
+        {
+            return false;
+        }
+        final DirectBuffer buffer = request.buffer;
+        final int payloadLength = buffer.getInt(commandsOffset, MessageHeaderDecoder.BYTE_ORDER);
+        record.wrap(buffer, commandsOffset, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+        request.correlationId = record.sequence();
+        request.payload(buffer, commandsOffset + PAYLOAD_OFFSET, payloadLength);
+        commandsOffset += PAYLOAD_OFFSET + BitUtil.align(payloadLength, Long.BYTES);
+        return true;
     }
 
     /** Length of a message's block in a version. */
@@ -255,25 +267,6 @@ public final class ClientAdapter
             return DropReason.MALFORMED;
         }
         return length > maxLength ? DropReason.REFUSED_CHANNEL : null;
-    }
-
-    /**
-     * Handles one command after another. If one has to wait, Aeron delivers the whole message again; the session
-     * recognises the commands before it.
-     */
-    private Action onCommands(final DirectBuffer buffer, final int from, final int to)
-    {
-        Action action = CONTINUE;
-        int at = from;
-        while (at < to && CONTINUE == action)
-        {
-            final int payloadLength = buffer.getInt(at, MessageHeaderDecoder.BYTE_ORDER);
-            record.wrap(buffer, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
-            request.correlationId = record.sequence();
-            action = requests.onRequest(request.payload(buffer, at + PAYLOAD_OFFSET, payloadLength));
-            at += PAYLOAD_OFFSET + BitUtil.align(payloadLength, Long.BYTES);
-        }
-        return action;
     }
 
     /** Whether there is at least one record, and each ends where the next one or the end of the message is. */

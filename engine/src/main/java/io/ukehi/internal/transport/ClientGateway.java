@@ -70,12 +70,12 @@ public final class ClientGateway implements AutoCloseable
         encoder.groupCount(config.groupCount);
         connections = new ClientConnections(aeron, config, encoder, drops);
         responders = new ClientResponders(aeron, config, encoder, connections, drops);
-        adapter = new ClientAdapter(config.clusterId, config.groupId, this::onRequest, drops);
+        adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
         final int longest = ClientAdapter.COMMAND_OVERHEAD_LENGTH + config.maxCommandLength;
         udp = null == config.ingressChannel ? null : new ClientIngress(
-            aeron, config.ingressChannel, config.ingressStreamId, adapter::onMessage, longest);
+            aeron, config.ingressChannel, config.ingressStreamId, this::onMessage, longest);
         ipc = !config.isIpcIngress ? null : new ClientIngress(
-            aeron, "aeron:ipc", config.ingressStreamId + config.nodeId, adapter::onMessage, longest);
+            aeron, "aeron:ipc", config.ingressStreamId + config.nodeId, this::onMessage, longest);
     }
 
     /**
@@ -393,26 +393,57 @@ public final class ClientGateway implements AutoCloseable
         CloseHelper.closeAll(responders, udp, ipc);
     }
 
-    private Action onRequest(final ClientRequest request)
+    /** Returns ABORT if the same message must be offered again. Commands that were taken are then repetitions. */
+    private Action onMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final ClientRequest request = adapter.read(buffer, offset, length);
+        final ClientConnection client = null == request ? null : senderOf(request);
+        if (null == client)
+        {
+            return Action.CONTINUE;
+        }
+        final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
+        if (ClientRequest.Type.COMMAND != request.type)
+        {
+            return onRequest(client, to, request);
+        }
+        // A client that does not read its replies may lose its connection in the middle of a message.
+        while (client == connections.get(request.clientId) && adapter.nextCommand())
+        {
+            final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
+                ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
+            if (ClientHandler.COMMAND_LATER == code)
+            {
+                return Action.ABORT;
+            }
+            if (null != code)
+            {
+                reject(request.clientId, request.correlationId, code);
+            }
+        }
+        return Action.CONTINUE;
+    }
+
+    /** The connection of a request; null if it needs none and was handled here, or if it has none. */
+    private ClientConnection senderOf(final ClientRequest request)
     {
         if (ClientRequest.Type.CONNECT == request.type || ClientRequest.Type.STATUS == request.type)
         {
             onStranger(request);
-            return Action.CONTINUE;
+            return null;
         }
         final ClientConnection client = connections.get(request.clientId);
         if (null == client)
         {
-            // Counted once, for any number of commands.
             drops.increment(DropReason.UNKNOWN_SESSION);
-            return Action.BREAK;
+            return null;
         }
         connections.onHeard(client);
-        final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
-        if (ClientRequest.Type.COMMAND == request.type)
-        {
-            return onCommand(to, request);
-        }
+        return client;
+    }
+
+    private Action onRequest(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    {
         switch (request.type)
         {
             case QUERY -> onQuery(client, to, request);
@@ -440,21 +471,6 @@ public final class ClientGateway implements AutoCloseable
                 client.onKeepAlive();
                 connections.markBusy(client);
             }
-        }
-        return Action.CONTINUE;
-    }
-
-    private Action onCommand(final ClientHandler to, final ClientRequest command)
-    {
-        final ReplyCode code = command.length - IDS_LENGTH > maxCommandLength ?
-            ReplyCode.REJECTED_TOO_LARGE : to.onCommand(command);
-        if (ClientHandler.COMMAND_LATER == code)
-        {
-            return Action.ABORT;
-        }
-        if (null != code)
-        {
-            reject(command.clientId, command.correlationId, code);
         }
         return Action.CONTINUE;
     }

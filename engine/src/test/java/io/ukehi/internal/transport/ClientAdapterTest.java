@@ -2,9 +2,7 @@ package io.ukehi.internal.transport;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminRequestEncoder;
 import io.ukehi.codecs.client.CommandDecoder;
@@ -34,24 +32,16 @@ class ClientAdapterTest
     private final ClientMessages messages = new ClientMessages(CLUSTER_ID, GROUP_ID);
     private final Recorder recorder = new Recorder();
     private final DropCounters drops = new DropCounters();
-    private final ClientAdapter adapter = new ClientAdapter(CLUSTER_ID, GROUP_ID, recorder, drops);
+    private final ClientAdapter adapter = new ClientAdapter(CLUSTER_ID, GROUP_ID, drops);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-    private static final class Recorder implements ClientRequests
+    private static final class Recorder
     {
         final List<String> heard = new ArrayList<>();
         byte[] payload;
-        boolean isLater;
-        int roomFor = Integer.MAX_VALUE;
-        RuntimeException thrown;
 
-        @Override
-        public Action onRequest(final ClientRequest request)
+        void onRequest(final ClientRequest request)
         {
-            if (null != thrown)
-            {
-                throw thrown;
-            }
             final String id = " " + request.clientId;
             final String ids = id + " " + request.correlationId;
             heard.add(switch (request.type)
@@ -75,7 +65,6 @@ class ClientAdapterTest
                 payload = new byte[request.length];
                 request.buffer.getBytes(request.offset, payload);
             }
-            return !isCommand || !isLater && --roomFor >= 0 ? Action.CONTINUE : Action.ABORT;
         }
     }
 
@@ -102,19 +91,27 @@ class ClientAdapterTest
     }
 
     /** Offers a message that ends where its memory ends, so that reading past it would throw. */
-    private Action offer(final byte[] message)
+    private void offer(final byte[] message)
     {
         final ByteBuffer memory = ByteBuffer.allocateDirect(MARGIN + message.length);
         final UnsafeBuffer buffer = new UnsafeBuffer(memory);
         buffer.putBytes(MARGIN, message);
-        return adapter.onMessage(buffer, MARGIN, message.length);
+        final ClientRequest request = adapter.read(buffer, MARGIN, message.length);
+        if (null != request && ClientRequest.Type.COMMAND != request.type)
+        {
+            recorder.onRequest(request);
+        }
+        while (null != request && ClientRequest.Type.COMMAND == request.type && adapter.nextCommand())
+        {
+            recorder.onRequest(request);
+        }
     }
 
     private void shouldDrop(final DropReason reason, final byte[] message)
     {
         final long before = drops.get(reason);
         final long total = drops.total();
-        assertEquals(Action.CONTINUE, offer(message));
+        offer(message);
         assertEquals(before + 1, drops.get(reason), reason.name());
         assertEquals(total + 1, drops.total());
         assertEquals(List.of(), recorder.heard);
@@ -129,7 +126,7 @@ class ClientAdapterTest
     @Test
     void shouldPassOnWhatClientsSay()
     {
-        everyMessage().forEach(message -> assertEquals(Action.CONTINUE, offer(message)));
+        everyMessage().forEach(message -> offer(message));
         assertEquals(
             List.of(
                 "connect 5 6 " + CHANNEL + " 7 0",
@@ -180,35 +177,13 @@ class ClientAdapterTest
     }
 
     @Test
-    void shouldAskForAllCommandsOfAMessageAgainWhenThereIsNoRoomForOneOfThem()
+    void shouldReadAllCommandsOfAMessageAgainWhenItWasLeftInTheMiddle()
     {
-        recorder.roomFor = 2;
         final byte[] message = bytes(messages.commands(5, 6, new byte[1], new byte[2], new byte[3]));
-        assertEquals(Action.ABORT, offer(message));
+        adapter.read(new UnsafeBuffer(message), 0, message.length);
+        adapter.nextCommand();
+        offer(message);
         assertEquals(List.of("command 5 6", "command 5 7", "command 5 8"), recorder.heard);
-        recorder.roomFor = 3;
-        assertEquals(Action.CONTINUE, offer(message));
-        assertEquals(6, recorder.heard.size());
-        assertEquals(0, drops.total());
-    }
-
-    @Test
-    void shouldAskForTheSameCommandAgainWhenThereIsNoRoomForItOnly()
-    {
-        recorder.isLater = true;
-        assertEquals(Action.ABORT, offer(bytes(messages.command(5, 6, new byte[1]))));
-        assertEquals(Action.CONTINUE, offer(bytes(messages.keepAlive(5))));
-        recorder.isLater = false;
-        assertEquals(Action.CONTINUE, offer(bytes(messages.command(5, 6, new byte[1]))));
-    }
-
-    @Test
-    void shouldLetThroughWhatTheNodeThrows()
-    {
-        recorder.thrown = new IllegalStateException("storage");
-        final byte[] message = bytes(messages.command(5, 6, new byte[1]));
-        assertEquals(recorder.thrown, assertThrows(IllegalStateException.class, () -> offer(message)));
-        assertEquals(0, drops.total());
     }
 
     @Test
