@@ -3,12 +3,15 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.statemachine.EntryHeader;
-import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
 
-/** Events of a {@link Replica}. Called on the duty-cycle thread; must be quick and must not call the replica. */
-public interface ReplicaListener extends RaftEvents
+/**
+ * Events of a {@link Replica}. Called on the duty-cycle thread; must be quick and must not call the replica. The
+ * leader's {@link SessionGate} also reports an open session or a repeated command without a new entry.
+ */
+public interface ReplicaListener extends RaftEvents, SessionListener
 {
     /** As {@link io.ukehi.internal.raft.RaftListener#onRoleChange}. */
     void onRoleChange(Role role, long term, int leaderId);
@@ -59,36 +62,4 @@ public interface ReplicaListener extends RaftEvents
 
     /** A committed command names no sender and was skipped: {@link io.ukehi.internal.statemachine.CommandApplier}. */
     void onMalformed(long index, long term, int payloadLength);
-
-    /**
-     * A client's session is open, since now or earlier. Called on every replica, and by {@link SessionGate#open}.
-     *
-     * @param session null if the limit of sessions is reached.
-     */
-    default void onSessionOpened(final long clientId, final SessionState session)
-    {
-    }
-
-    /** A session has ended: its client has closed it, or it has expired. Called on every replica. */
-    default void onSessionClosed(final SessionState session, final boolean isExpired)
-    {
-    }
-
-    /**
-     * A client has repeated an applied command, and the session has the reply. Called by {@link SessionGate#propose},
-     * and on every replica if the command was committed again.
-     */
-    default void onRepeated(final SessionState session, final long sequence)
-    {
-    }
-
-    /** A command was committed but not applied, so its client must send it again. Called on every replica. */
-    default void onNotTaken(final SessionState session, final long sequence)
-    {
-    }
-
-    /** A command was committed after its session had ended. Called on every replica. */
-    default void onUnknownSession(final long sessionId, final long sequence)
-    {
-    }
 }

@@ -12,6 +12,7 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.raft.Role;
@@ -46,7 +47,7 @@ public final class SessionGate
     private final CommandApplier applier;
     private final Sessions sessions;
     private final PendingProposals pending;
-    private final ReplicaListener listener;
+    private final SessionListener listener;
     private final SessionLimits limits;
     private final BooleanSupplier isRecovering;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH]);
@@ -63,7 +64,7 @@ public final class SessionGate
         final Raft raft,
         final CommandApplier applier,
         final PendingProposals pending,
-        final ReplicaListener listener,
+        final SessionListener listener,
         final SessionLimits limits,
         final BooleanSupplier isRecovering)
     {

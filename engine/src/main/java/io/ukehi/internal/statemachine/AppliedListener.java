@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
  * from within {@link CommandApplier#apply}. It must not call the applier, nor append to the log or remove entries,
  * since the command is still read from there.
  */
-public interface AppliedListener
+public interface AppliedListener extends SessionListener
 {
     /**
      * A command was applied.
@@ -33,57 +33,6 @@ public interface AppliedListener
 
     /** Timers have fired. */
     default void onTimers()
-    {
-    }
-
-    /**
-     * A client's session is open. This entry has opened it, or an earlier one had.
-     *
-     * @param clientId that asked for it.
-     * @param session  of the client; null if the limit of sessions is reached.
-     */
-    default void onSessionOpened(final long clientId, final SessionState session)
-    {
-    }
-
-    /**
-     * A session has ended. Its commands that are not applied yet never will be.
-     *
-     * @param session   in its last state.
-     * @param isExpired whether the client was silent for too long; otherwise it has closed the session.
-     */
-    default void onSessionClosed(final SessionState session, final boolean isExpired)
-    {
-    }
-
-    /**
-     * A command that was applied before was committed again, and the session still has its reply.
-     *
-     * @param session  of the command, with the reply.
-     * @param sequence of the command.
-     */
-    default void onRepeated(final SessionState session, final long sequence)
-    {
-    }
-
-    /**
-     * A command was committed but not applied, because an earlier one is missing or the session cannot keep more
-     * replies. The client may send it again, with the same sequence.
-     *
-     * @param session  of the command.
-     * @param sequence of the command.
-     */
-    default void onNotTaken(final SessionState session, final long sequence)
-    {
-    }
-
-    /**
-     * A command was committed but not applied, because its session has ended.
-     *
-     * @param sessionId of the command.
-     * @param sequence  of the command.
-     */
-    default void onUnknownSession(final long sessionId, final long sequence)
     {
     }
 }

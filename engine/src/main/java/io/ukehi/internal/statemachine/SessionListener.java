@@ -1,0 +1,42 @@
+package io.ukehi.internal.statemachine;
+
+/** Events of clients' sessions. Every replica has them when it applies an entry. Duty-cycle thread. */
+public interface SessionListener
+{
+    /**
+     * A client's session is open, since now or earlier.
+     *
+     * @param session null if the limit of sessions is reached.
+     */
+    default void onSessionOpened(final long clientId, final SessionState session)
+    {
+    }
+
+    /**
+     * A session has ended. Its commands that are not applied yet never will be.
+     *
+     * @param session   in its last state.
+     * @param isExpired whether the client was silent for too long; otherwise it has closed the session.
+     */
+    default void onSessionClosed(final SessionState session, final boolean isExpired)
+    {
+    }
+
+    /** A client has repeated an applied command, and the session still has the reply. */
+    default void onRepeated(final SessionState session, final long sequence)
+    {
+    }
+
+    /**
+     * A command was committed but not applied, because an earlier one is missing or the session cannot keep more
+     * replies. The client must send it again, with the same sequence.
+     */
+    default void onNotTaken(final SessionState session, final long sequence)
+    {
+    }
+
+    /** A command was committed but not applied, because its session has ended. */
+    default void onUnknownSession(final long sessionId, final long sequence)
+    {
+    }
+}
