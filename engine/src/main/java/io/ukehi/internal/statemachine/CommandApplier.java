@@ -1,6 +1,9 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionCloseEntryDecoder;
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.codecs.entry.TimerEntryDecoder;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
@@ -362,7 +365,18 @@ public final class CommandApplier
             "tokens never fall", cursor.token(), state.token);
 
         sessionApplier.onTime();
-        switch (cursor.type())
+        final int type = cursor.type();
+        if (EntryType.SESSION_COMMAND == type || EntryType.COMMAND == type || EntryType.TIMER == type)
+        {
+            checkToken();
+        }
+        if (cursor.payloadLength() < minPayloadLength(type))
+        {
+            state.onCommandSkipped();
+            listener.onMalformed(index, cursor.term(), cursor.payloadLength());
+            return;
+        }
+        switch (type)
         {
             case EntryType.COMMAND -> applyCommand();
             case EntryType.NO_OP -> state.onEntryDone();
@@ -374,23 +388,27 @@ public final class CommandApplier
                 state.onEntryDone();
             }
             case EntryType.BARE_COMMAND -> applyBareCommand();
-            case EntryType.SESSION_COMMAND ->
-            {
-                checkToken();
-                applySessionEntry();
-            }
-            case EntryType.SESSION_OPEN, EntryType.SESSION_CLOSE, EntryType.SESSION_KEEP_ALIVE -> applySessionEntry();
+            case EntryType.SESSION_COMMAND -> sessionApplier.applyCommand();
+            case EntryType.SESSION_OPEN -> sessionApplier.applyOpen();
+            case EntryType.SESSION_CLOSE -> sessionApplier.applyClose();
+            case EntryType.SESSION_KEEP_ALIVE -> sessionApplier.applyKeepAlive();
             case EntryType.TIMER -> applyTimers();
-            default -> throw new UnknownEntryTypeException(index, cursor.term(), cursor.type());
+            default -> throw new UnknownEntryTypeException(index, cursor.term(), type);
         }
     }
 
-    private void applySessionEntry()
+    private static int minPayloadLength(final int type)
     {
-        if (!sessionApplier.apply())
+        return switch (type)
         {
-            onMalformed();
-        }
+            case EntryType.COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
+            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
+            // This entry ended here before it had a limit of messages.
+            case EntryType.SESSION_OPEN -> SessionOpenEntryDecoder.pushRetentionEncodingOffset();
+            case EntryType.SESSION_CLOSE -> SessionCloseEntryDecoder.BLOCK_LENGTH;
+            case EntryType.TIMER -> TimerEntryDecoder.BLOCK_LENGTH;
+            default -> 0;
+        };
     }
 
     private void checkToken()
@@ -403,14 +421,8 @@ public final class CommandApplier
 
     private void applyCommand()
     {
-        checkToken();
         final int blockLength = CommandEntryDecoder.BLOCK_LENGTH;
         final int blockOffset = cursor.payloadOffset();
-        if (cursor.payloadLength() < blockLength)
-        {
-            onMalformed();
-            return;
-        }
         commandEntry.wrap(cursor.buffer(), blockOffset, blockLength, CommandEntryDecoder.SCHEMA_VERSION);
         apply(
             commandEntry.sessionId(), commandEntry.correlationId(), blockOffset + blockLength,
@@ -419,13 +431,7 @@ public final class CommandApplier
 
     private void applyTimers()
     {
-        checkToken();
         final int blockLength = TimerEntryDecoder.BLOCK_LENGTH;
-        if (cursor.payloadLength() < blockLength)
-        {
-            onMalformed();
-            return;
-        }
         timerEntry.wrap(cursor.buffer(), cursor.payloadOffset(), blockLength, TimerEntryDecoder.SCHEMA_VERSION);
         final int limit = timerEntry.timerLimit();
         int fired = 0;
@@ -456,12 +462,6 @@ public final class CommandApplier
         state.applyCommand(sessionId, correlationId, 0, offset, length);
         state.onEntryDone();
         listener.onApplied(state.header, state.reply.content(), 0, state.reply.length());
-    }
-
-    private void onMalformed()
-    {
-        state.onCommandSkipped();
-        listener.onMalformed(cursor.index(), cursor.term(), cursor.payloadLength());
     }
 
     /** Creates the exception for a failure in an object of the state machine, such as its snapshot task or loader. */

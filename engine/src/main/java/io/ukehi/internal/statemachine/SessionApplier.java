@@ -8,7 +8,6 @@ import io.ukehi.codecs.entry.SessionKeepAliveEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
-import io.ukehi.internal.raft.EntryType;
 import org.agrona.DirectBuffer;
 
 /**
@@ -21,13 +20,10 @@ import org.agrona.DirectBuffer;
  *   there              above             -                   not taken: what comes before it is missing
  *   there              at or below       -                   the reply that was kept; none, if the client has it
  * </pre>
- * It skips a payload that is shorter than its block, as {@link CommandApplier} does.
+ * {@link CommandApplier} has skipped the entries that are too short for their type.
  */
 final class SessionApplier
 {
-    /** Length of an entry that opens a session before it had a limit of messages. */
-    private static final int OPEN_LENGTH = SessionOpenEntryDecoder.pushRetentionEncodingOffset();
-
     private static final int SESSION_ID_OFFSET = SessionCommandEntryDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET = SessionCommandEntryDecoder.sequenceEncodingOffset();
     private static final int FIRST_UNANSWERED_OFFSET = SessionCommandEntryDecoder.firstUnansweredEncodingOffset();
@@ -73,31 +69,7 @@ final class SessionApplier
         pushes.closeSession(session.id());
     }
 
-    /** Applies an entry of one of the four types. Returns false if it is too short for its type. */
-    boolean apply()
-    {
-        final int least = switch (cursor.type())
-        {
-            case EntryType.SESSION_OPEN -> OPEN_LENGTH;
-            case EntryType.SESSION_CLOSE -> SessionCloseEntryDecoder.BLOCK_LENGTH;
-            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
-            default -> 0;
-        };
-        if (cursor.payloadLength() < least)
-        {
-            return false;
-        }
-        switch (cursor.type())
-        {
-            case EntryType.SESSION_OPEN -> applyOpen();
-            case EntryType.SESSION_CLOSE -> applyClose();
-            case EntryType.SESSION_COMMAND -> applyCommand();
-            default -> applyKeepAlive();
-        }
-        return true;
-    }
-
-    private void applyOpen()
+    void applyOpen()
     {
         open.wrap(cursor.buffer(), cursor.payloadOffset(), SessionOpenEntryDecoder.BLOCK_LENGTH,
             SessionOpenEntryDecoder.SCHEMA_VERSION);
@@ -118,7 +90,7 @@ final class SessionApplier
         listener.onSessionOpened(clientId, session);
     }
 
-    private void applyClose()
+    void applyClose()
     {
         close.wrap(cursor.buffer(), cursor.payloadOffset(), SessionCloseEntryDecoder.BLOCK_LENGTH,
             SessionCloseEntryDecoder.SCHEMA_VERSION);
@@ -134,7 +106,7 @@ final class SessionApplier
         }
     }
 
-    private void applyKeepAlive()
+    void applyKeepAlive()
     {
         final int blockLength = SessionKeepAliveEntryDecoder.BLOCK_LENGTH;
         final int end = cursor.payloadOffset() + cursor.payloadLength();
@@ -146,7 +118,7 @@ final class SessionApplier
         state.onEntryDone();
     }
 
-    private void applyCommand()
+    void applyCommand()
     {
         final int blockLength = SessionCommandEntryDecoder.BLOCK_LENGTH;
         final DirectBuffer buffer = cursor.buffer();
