@@ -54,7 +54,7 @@ public final class PushReader
         this.kind = kind;
         this.id = id;
         this.number = Math.max(1, number);
-        this.version = pushes.version();
+        this.version = pushes.version;
     }
 
     /** Reads the messages to a session. */
@@ -118,14 +118,14 @@ public final class PushReader
     private int find()
     {
         final PushStream stream = pushes.stream(kind, id);
-        if (null == stream || stream.last < number || pushes.isLoading())
+        if (null == stream || stream.last < number || pushes.isLoading)
         {
             return NONE;
         }
         final PushPages pages = pushes.pages;
-        if (version != pushes.version() || from < pages.head())
+        if (version != pushes.version || from < pages.head())
         {
-            version = pushes.version();
+            version = pushes.version;
             isSearching = true;
             from = PushPages.NONE;
         }

@@ -41,7 +41,7 @@ public final class PushSearch
     /** Goes on from the newest message to older ones. */
     public int poll()
     {
-        if (pushes.isLoading())
+        if (pushes.isLoading)
         {
             return LATER;
         }
@@ -57,9 +57,9 @@ public final class PushSearch
             number = stream.last + 1;
             return checkFrom(pushes.droppedIndex() + 1);
         }
-        if (version != pushes.version() || from < pages.head())
+        if (version != pushes.version || from < pages.head())
         {
-            version = pushes.version();
+            version = pushes.version;
             from = stream.lastPosition;
             number = stream.last + 1;
         }

@@ -1,5 +1,7 @@
 package io.ukehi.internal.statemachine;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.XxHash64;
 import io.ukehi.statemachine.Services;
@@ -44,8 +46,9 @@ public final class Pushes
     /** Index of the newest message that was dropped; 0 if none was. */
     private long droppedIndex;
     /** How often the content was replaced. Positions from before are invalid. */
-    private int version;
-    private boolean isLoading;
+    int version;
+    /** Whether records of a snapshot are still to come. */
+    boolean isLoading;
 
     /** @param maxLength of a message in bytes, at most {@link #MAX_LENGTH}. */
     public Pushes(final int maxLength)
@@ -238,18 +241,6 @@ public final class Pushes
         return droppedIndex;
     }
 
-    /** Sets what the messages of a snapshot do not tell. */
-    void restore(final int storedLimit, final long storedDroppedIndex)
-    {
-        limit(storedLimit);
-        droppedIndex = storedDroppedIndex;
-    }
-
-    int version()
-    {
-        return version;
-    }
-
     /** A number that is equal for equal content, and very likely different otherwise; 0 before the first message. */
     public long digest()
     {
@@ -263,8 +254,11 @@ public final class Pushes
             new PushSnapshot(this);
     }
 
-    /** Drops everything, as before the first message. */
-    public void clear()
+    /**
+     * Drops everything, and receives the records of a snapshot instead. Until the end nothing can be read, since what
+     * is not there yet would look as if it was dropped.
+     */
+    public SnapshotLoader load()
     {
         pages.clear();
         streams.clear();
@@ -275,42 +269,52 @@ public final class Pushes
         digest = 0;
         droppedIndex = 0;
         version++;
-    }
-
-    /**
-     * Drops everything, and receives the records of a snapshot instead. Until the end nothing can be read, since what
-     * is not there yet would look as if it was dropped.
-     */
-    public SnapshotLoader load()
-    {
-        clear();
         isLoading = true;
-        return new PushLoader(this);
+        return new Loader();
     }
 
-    /** All records of a snapshot are there. */
-    void onLoaded()
+    /** Reads the records of a {@link PushSnapshot}. */
+    private final class Loader implements SnapshotLoader
     {
-        isLoading = false;
-    }
-
-    boolean isLoading()
-    {
-        return isLoading;
-    }
-
-    /** Adds a stream from a snapshot. */
-    void restore(final int kind, final long id, final long last)
-    {
-        if (PushStream.SESSION != kind && PushStream.TOPIC != kind || null != stream(kind, id))
+        @Override
+        public void onRecord(final DirectBuffer record, final int offset, final int length)
         {
-            throw new IllegalArgumentException("no stream of messages: " + id + " of kind " + kind);
+            if (PushSnapshot.STREAMS == record.getInt(offset, LITTLE_ENDIAN))
+            {
+                restoreStreams(record, offset, offset + length);
+            }
+            else
+            {
+                restoreMessage(record, offset, length);
+            }
         }
-        add(new PushStream(kind, id, last));
+
+        @Override
+        public void onEnd()
+        {
+            isLoading = false;
+        }
     }
 
-    /** Adds a message from a snapshot. They come in the order in which they were sent. */
-    void restore(final DirectBuffer record, final int offset, final int length)
+    private void restoreStreams(final DirectBuffer record, final int offset, final int end)
+    {
+        limit(record.getInt(offset + Integer.BYTES, LITTLE_ENDIAN));
+        droppedIndex = record.getLong(offset + 2 * Integer.BYTES, LITTLE_ENDIAN);
+        for (int at = offset + PushSnapshot.STREAMS_HEADER_LENGTH; at < end; at += PushSnapshot.STREAM_LENGTH)
+        {
+            final int kind = record.getInt(at, LITTLE_ENDIAN);
+            final long id = record.getLong(at + Integer.BYTES, LITTLE_ENDIAN);
+            final long last = record.getLong(at + Integer.BYTES + Long.BYTES, LITTLE_ENDIAN);
+            if (PushStream.SESSION != kind && PushStream.TOPIC != kind || null != stream(kind, id))
+            {
+                throw new IllegalArgumentException("no stream of messages: " + id + " of kind " + kind);
+            }
+            add(new PushStream(kind, id, last));
+        }
+    }
+
+    /** The messages come in the order in which they were sent. */
+    private void restoreMessage(final DirectBuffer record, final int offset, final int length)
     {
         final int at = offset - PushMessage.RECORD_OFFSET;
         final int kind = PushMessage.kind(record, at);
