@@ -48,9 +48,9 @@ public final class Agreements
         {
             throw new UnknownRulesException(version, index, knownRulesVersion);
         }
-        if (version != state.header.rulesVersion())
+        if (version != state.header.rulesVersion)
         {
-            state.header.rulesVersion(version);
+            state.header.rulesVersion = version;
             state.run("onRulesVersion", () -> state.stateMachine.onRulesVersion(version));
         }
     }

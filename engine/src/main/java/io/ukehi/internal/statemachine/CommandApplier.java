@@ -245,7 +245,7 @@ public final class CommandApplier
     /** The answer to the last {@link #query}. */
     public DirectBuffer queryReply()
     {
-        return state.reply.content();
+        return state.reply.content;
     }
 
     /** Highest index that the state contains. Never above any commit index given to {@link #apply}. */
@@ -461,7 +461,7 @@ public final class CommandApplier
     {
         state.applyCommand(sessionId, correlationId, 0, offset, length);
         state.onEntryDone();
-        listener.onApplied(state.header, state.reply.content(), 0, state.reply.length());
+        listener.onApplied(state.header, state.reply.content, 0, state.reply.length());
     }
 
     /** Creates the exception for a failure in an object of the state machine, such as its snapshot task or loader. */

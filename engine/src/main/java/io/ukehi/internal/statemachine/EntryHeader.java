@@ -10,7 +10,7 @@ public final class EntryHeader implements CommandHeader
     private long sessionId;
     private long correlationId;
     private long clientId;
-    private int rulesVersion;
+    int rulesVersion;
 
     EntryHeader(final EntryCursor entry)
     {
@@ -22,11 +22,6 @@ public final class EntryHeader implements CommandHeader
         clientId = newClientId;
         sessionId = newSessionId;
         correlationId = newCorrelationId;
-    }
-
-    void rulesVersion(final int newRulesVersion)
-    {
-        rulesVersion = newRulesVersion;
     }
 
     /** The client that owns the session; 0 if there is none. */

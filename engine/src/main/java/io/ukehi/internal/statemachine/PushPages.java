@@ -35,12 +35,15 @@ final class PushPages
     private final ArrayDeque<UnsafeBuffer> spares = new ArrayDeque<>();
     /** Pages before this one have no kept messages. */
     private long firstPage;
-    private long head;
-    private long tail;
+    /** Position of the oldest message; {@link #tail} if there is none. */
+    long head;
+    /** The end of the newest message. */
+    long tail;
     /** Numbers of the pages that a snapshot needs, the second exclusive. */
     private long heldFrom;
     private long heldTo;
-    private long directLimit = Long.MAX_VALUE;
+    /** Bytes of pages that may be in direct memory. */
+    long directLimit = Long.MAX_VALUE;
     private long allocated;
 
     /** @param pageLength a power of two. */
@@ -53,18 +56,6 @@ final class PushPages
         firstPage = 1;
         head = pageLength;
         tail = pageLength;
-    }
-
-    /** Position of the oldest message; {@link #tail()} if there is none. */
-    long head()
-    {
-        return head;
-    }
-
-    /** The end of the newest message. */
-    long tail()
-    {
-        return tail;
     }
 
     /** The page of a position. */
@@ -104,7 +95,7 @@ final class PushPages
         return position;
     }
 
-    /** Position of the message after another; {@link #tail()} if there is none. */
+    /** Position of the message after another; {@link #tail} if there is none. */
     long after(final long position)
     {
         final int offset = offset(position);
@@ -134,12 +125,6 @@ final class PushPages
         tail = (tail | pageLength - 1) + 1;
         head = tail;
         release();
-    }
-
-    /** Sets how many bytes of pages may be in direct memory. */
-    void directLimit(final long bytes)
-    {
-        directLimit = bytes;
     }
 
     /** Holds the pages of the present messages, also after these are dropped. */

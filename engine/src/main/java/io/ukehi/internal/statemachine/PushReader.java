@@ -123,7 +123,7 @@ public final class PushReader
             return NONE;
         }
         final PushPages pages = pushes.pages;
-        if (version != pushes.version || from < pages.head())
+        if (version != pushes.version || from < pages.head)
         {
             version = pushes.version;
             isSearching = true;

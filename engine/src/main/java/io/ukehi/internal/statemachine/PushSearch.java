@@ -57,7 +57,7 @@ public final class PushSearch
             number = stream.last + 1;
             return checkFrom(pushes.droppedIndex() + 1);
         }
-        if (version != pushes.version || from < pages.head())
+        if (version != pushes.version || from < pages.head)
         {
             version = pushes.version;
             from = stream.lastPosition;

@@ -31,8 +31,8 @@ final class PushSnapshot implements SnapshotTask
     PushSnapshot(final Pushes pushes)
     {
         pages = pushes.pages;
-        position = pages.head();
-        end = pages.tail();
+        position = pages.head;
+        end = pages.tail;
         pages.hold();
         streams = new UnsafeBuffer(new byte[STREAMS_HEADER_LENGTH + pushes.streams.size() * STREAM_LENGTH]);
         streams.putInt(0, STREAMS, LITTLE_ENDIAN);

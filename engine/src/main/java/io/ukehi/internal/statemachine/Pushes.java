@@ -79,7 +79,7 @@ public final class Pushes
     public void limit(final int newLimit)
     {
         limit = Math.max(0, newLimit);
-        pages.directLimit(directLength(limit, maxLength));
+        pages.directLimit = directLength(limit, maxLength);
     }
 
     /** The limit of kept messages in bytes. */
@@ -159,7 +159,7 @@ public final class Pushes
         stream.last++;
         digest += stream.digest();
         store(stream, stream.last, index, buffer, offset, length);
-        while (keptBytes > limit && pages.after(pages.head()) < pages.tail())
+        while (keptBytes > limit && pages.after(pages.head) < pages.tail)
         {
             dropOldest();
         }
@@ -183,7 +183,7 @@ public final class Pushes
         PushMessage.hash(page, at, hash);
         digest += hash;
         keptBytes += recordLength;
-        if (stream.lastPosition >= pages.head())
+        if (stream.lastPosition >= pages.head)
         {
             PushMessage.next(pages.page(stream.lastPosition), pages.offset(stream.lastPosition), position);
         }
@@ -197,8 +197,8 @@ public final class Pushes
     private void dropOldest()
     {
         CoverageMark.PUSH_DROPPED.hit();
-        final DirectBuffer page = pages.page(pages.head());
-        final int at = pages.offset(pages.head());
+        final DirectBuffer page = pages.page(pages.head);
+        final int at = pages.offset(pages.head);
         digest -= PushMessage.hash(page, at);
         keptBytes -= PushMessage.RECORD_HEADER_LENGTH + PushMessage.length(page, at);
         droppedIndex = PushMessage.index(page, at);
@@ -250,7 +250,7 @@ public final class Pushes
     /** Freezes the content, to be written as records of a snapshot; null if there is nothing to write. */
     public SnapshotTask freeze()
     {
-        return streams.isEmpty() && pages.head() == pages.tail() && LIMIT_DEFAULT == limit ? null :
+        return streams.isEmpty() && pages.head == pages.tail && LIMIT_DEFAULT == limit ? null :
             new PushSnapshot(this);
     }
 

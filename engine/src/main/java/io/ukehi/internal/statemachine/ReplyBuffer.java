@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ReplyBuffer implements Reply
 {
-    private final UnsafeBuffer buffer;
+    final UnsafeBuffer content;
     private int requested;
     private int length;
 
@@ -24,7 +24,7 @@ final class ReplyBuffer implements Reply
             throw new IllegalArgumentException("maxReplyLength must not be negative: " + maxLength);
         }
         final ByteBuffer memory = BufferUtil.allocateDirectAligned(Math.max(1, maxLength), Long.BYTES);
-        buffer = new UnsafeBuffer(memory, 0, maxLength);
+        content = new UnsafeBuffer(memory, 0, maxLength);
     }
 
     void clear()
@@ -33,22 +33,17 @@ final class ReplyBuffer implements Reply
         length = 0;
     }
 
-    UnsafeBuffer content()
-    {
-        return buffer;
-    }
-
     @Override
     public MutableDirectBuffer buffer(final int capacity)
     {
-        if (capacity < 0 || capacity > buffer.capacity())
+        if (capacity < 0 || capacity > content.capacity())
         {
             throw new IllegalArgumentException(
-                "a reply of " + capacity + " bytes is not within 0.." + buffer.capacity() +
+                "a reply of " + capacity + " bytes is not within 0.." + content.capacity() +
                 ": set ukehi.max.reply.length high enough, and alike on all members");
         }
         requested = Math.max(requested, capacity);
-        return buffer;
+        return content;
     }
 
     @Override

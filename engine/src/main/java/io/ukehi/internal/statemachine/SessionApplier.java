@@ -144,10 +144,10 @@ final class SessionApplier
         {
             state.applyCommand(sessionId, sequence, session.clientId(), offset + blockLength, length);
             final ReplyBuffer reply = state.reply;
-            session.onApplied(sequence, cursor.index(), cursor.token(), reply.content(), 0, reply.length());
+            session.onApplied(sequence, cursor.index(), cursor.token(), reply.content, 0, reply.length());
             session.onCommitted(cursor.term(), sequence, length, true);
             state.onEntryDone();
-            listener.onApplied(state.header, reply.content(), 0, reply.length());
+            listener.onApplied(state.header, reply.content, 0, reply.length());
         }
         else
         {

@@ -27,7 +27,8 @@ public final class SessionState
     // What ReplyMemory has counted for this session.
     long countedKeptBytes;
     int countedMemoryBytes;
-    private long lastActiveNs;
+    /** Session time of its last entry, in nanoseconds. */
+    long lastActiveNs;
     private long lastSequence;
     private long firstUnanswered = 1;
 
@@ -86,17 +87,6 @@ public final class SessionState
     public long firstUnanswered()
     {
         return firstUnanswered;
-    }
-
-    /** Session time of its last entry, in nanoseconds. */
-    long lastActiveNs()
-    {
-        return lastActiveNs;
-    }
-
-    void touch(final long sessionTimeNs)
-    {
-        lastActiveNs = sessionTimeNs;
     }
 
     /** A command says that the client has all replies below a sequence. */

@@ -86,7 +86,7 @@ public final class Sessions
     /** Session time since the last sign of life of a session, in nanoseconds. */
     public long silenceNs(final SessionState session)
     {
-        return timeNs - session.lastActiveNs();
+        return timeNs - session.lastActiveNs;
     }
 
     /** Moves session time on to an entry. */
@@ -101,7 +101,7 @@ public final class Sessions
             term = entryTerm;
             for (int i = 0; i < all.size(); i++)
             {
-                all.get(i).touch(timeNs);
+                all.get(i).lastActiveNs = timeNs;
             }
         }
         clusterTimeNs = entryClusterTimeNs;
@@ -123,7 +123,7 @@ public final class Sessions
                 CoverageMark.SESSION_EXPIRED.hit();
                 return close(session.id());
             }
-            earliestNs = Math.min(earliestNs, session.lastActiveNs() + session.timeoutNs());
+            earliestNs = Math.min(earliestNs, session.lastActiveNs + session.timeoutNs());
         }
         earliestExpiryNs = earliestNs;
         return null;
@@ -146,7 +146,7 @@ public final class Sessions
         if (null != existing)
         {
             CoverageMark.SESSION_OPENED_AGAIN.hit();
-            existing.touch(timeNs);
+            existing.lastActiveNs = timeNs;
             return existing;
         }
         if (all.size() >= sessionLimit)
@@ -169,7 +169,7 @@ public final class Sessions
         memory.onChanged(session);
         byId.put(session.id(), session);
         byClientId.put(session.clientId(), session);
-        earliestExpiryNs = Math.min(earliestExpiryNs, session.lastActiveNs() + session.timeoutNs());
+        earliestExpiryNs = Math.min(earliestExpiryNs, session.lastActiveNs + session.timeoutNs());
     }
 
     /** Removes a session and returns it; null if there is none. */
@@ -192,7 +192,7 @@ public final class Sessions
         final SessionState session = get(sessionId);
         if (null != session)
         {
-            session.touch(timeNs);
+            session.lastActiveNs = timeNs;
         }
         return session;
     }
@@ -203,7 +203,7 @@ public final class Sessions
         long digest = 0;
         for (int i = 0; i < all.size(); i++)
         {
-            digest = SessionState.mix(digest, timeNs - all.get(i).lastActiveNs());
+            digest = SessionState.mix(digest, timeNs - all.get(i).lastActiveNs);
             digest = SessionState.mix(digest, all.get(i).digest());
         }
         return digest;

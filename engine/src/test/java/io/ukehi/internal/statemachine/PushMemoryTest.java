@@ -27,7 +27,7 @@ class PushMemoryTest
         for (int i = 0; i < count; i++)
         {
             pushes.publish(1, ++index, message, 0, LENGTH);
-            pages.add(pushes.pages.page(pushes.pages.tail() - 1));
+            pages.add(pushes.pages.page(pushes.pages.tail - 1));
         }
     }
 
