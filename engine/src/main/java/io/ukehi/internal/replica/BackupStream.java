@@ -46,29 +46,29 @@ public final class BackupStream implements StreamSource
         }
         count++;
         subscription.position(records.index());
-        subscription.state(records);
+        subscription.state = records;
         return StreamCode.DATA;
     }
 
     @Override
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
-        final StateRecords records = (StateRecords)subscription.state();
+        final StateRecords records = (StateRecords)subscription.state;
         if (!subscription.hasCredit())
         {
             return false;
         }
-        if (0 == records.length() && !records.isEnded() && !read(subscription, records, nowNs))
+        if (0 == records.length && !records.isEnded() && !read(subscription, records, nowNs))
         {
             return false;
         }
-        if (records.length() > 0)
+        if (records.length > 0)
         {
-            if (!subscription.send(records.index(), records.buffer(), 0, records.length()))
+            if (!subscription.send(records.index(), records.buffer, 0, records.length))
             {
                 return false;
             }
-            records.clear();
+            records.length = 0;
         }
         if (records.isEnded())
         {
@@ -88,7 +88,7 @@ public final class BackupStream implements StreamSource
         {
             if (records.read())
             {
-                rate.use(records.length());
+                rate.use(records.length);
                 return true;
             }
         }
@@ -106,7 +106,7 @@ public final class BackupStream implements StreamSource
     @Override
     public void onClosed(final StreamSubscription subscription)
     {
-        ((StateRecords)subscription.state()).close();
+        ((StateRecords)subscription.state).close();
         count--;
     }
 }

@@ -28,7 +28,7 @@ final class EndCheck
         {
             subscription.end(StreamCode.POSITION_GONE, lower);
         }
-        else if (subscription.isJustAsked() && replica.raft().leaderId() > 0)
+        else if (subscription.isJustAsked && replica.raft().leaderId() > 0)
         {
             // Again with each request of the client, because a ticket may be lost.
             final long drawn = replica.raft().askReadIndex();

@@ -83,14 +83,14 @@ public final class LogSource implements StreamSource
         {
             return StreamCode.UNSUPPORTED;
         }
-        subscription.state(new Reader(log.newCursor(), replica.appliedIndex()));
+        subscription.state = new Reader(log.newCursor(), replica.appliedIndex());
         return StreamCode.DATA;
     }
 
     @Override
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
-        final Reader reader = (Reader)subscription.state();
+        final Reader reader = (Reader)subscription.state;
         final long applied = replica.appliedIndex();
         reader.onApplied(applied);
         if (0 == subscription.position() && !replica.isRecovering())

@@ -96,15 +96,15 @@ public final class PushSource implements StreamSource
         }
         final byte[] filter = new byte[length - FILTER_OFFSET];
         buffer.getBytes(offset + FILTER_OFFSET, filter);
-        subscription.state(new Wanted(
-            kind, buffer.getLong(offset + 2 * Integer.BYTES, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter)));
+        subscription.state = new Wanted(
+            kind, buffer.getLong(offset + 2 * Integer.BYTES, LITTLE_ENDIAN), filterOffset, new UnsafeBuffer(filter));
         return StreamCode.DATA;
     }
 
     @Override
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
-        final Wanted wanted = (Wanted)subscription.state();
+        final Wanted wanted = (Wanted)subscription.state;
         if (!EndCheck.hasState(replica) || !subscription.hasCredit())
         {
             return false;
@@ -117,7 +117,7 @@ public final class PushSource implements StreamSource
                 // It has ended, or this member does not know it yet.
                 return false;
             }
-            if (session.clientId() != subscription.clientId())
+            if (session.clientId() != subscription.clientId)
             {
                 subscription.end(StreamCode.UNSUPPORTED, 0);
                 return false;
@@ -233,7 +233,7 @@ public final class PushSource implements StreamSource
     /** Without messages, progress goes only with the answer to a request. */
     private boolean isProgressDue(final StreamSubscription subscription, final Wanted wanted)
     {
-        return subscription.isJustAsked() && replica.appliedIndex() >= wanted.sentProgress &&
+        return subscription.isJustAsked && replica.appliedIndex() >= wanted.sentProgress &&
             subscription.room() >= PushRecordEncoder.BLOCK_LENGTH;
     }
 

@@ -10,12 +10,14 @@ import org.agrona.ExpandableArrayBuffer;
  * Reads the state machine's records of a snapshot for a subscriber, chunk by chunk, each record behind its length. It
  * leaves out the clients' sessions. The snapshot stays until this is closed. Duty-cycle thread.
  */
-public final class StateRecords implements AutoCloseable
+final class StateRecords implements AutoCloseable
 {
     private final SnapshotInput input;
     private final RecordReader reader;
-    private final ExpandableArrayBuffer records = new ExpandableArrayBuffer();
-    private int length;
+    /** What was read, from 0 on. */
+    final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    /** Its length in bytes. The user sets it to 0 when it has sent them. */
+    int length;
 
     StateRecords(final SnapshotInput input)
     {
@@ -23,18 +25,18 @@ public final class StateRecords implements AutoCloseable
         this.reader = new RecordReader(input, this::onRecord);
     }
 
-    private void onRecord(final int kind, final DirectBuffer buffer, final int offset, final int recordLength)
+    private void onRecord(final int kind, final DirectBuffer record, final int offset, final int recordLength)
     {
         if (RecordWriter.STATE == kind)
         {
-            records.putInt(length, recordLength, LITTLE_ENDIAN);
-            records.putBytes(length + Integer.BYTES, buffer, offset, recordLength);
+            buffer.putInt(length, recordLength, LITTLE_ENDIAN);
+            buffer.putBytes(length + Integer.BYTES, record, offset, recordLength);
             length += Integer.BYTES + recordLength;
         }
     }
 
     /** Last entry that the state contains. */
-    public long index()
+    long index()
     {
         return input.manifest().index();
     }
@@ -45,33 +47,15 @@ public final class StateRecords implements AutoCloseable
      * @return whether one was read. It may contain no complete record.
      * @throws io.ukehi.internal.snapshot.SnapshotException if it is damaged.
      */
-    public boolean read()
+    boolean read()
     {
         return reader.doWork(1) > 0;
     }
 
     /** Whether everything was read. */
-    public boolean isEnded()
+    boolean isEnded()
     {
         return reader.isEnded();
-    }
-
-    /** What was read since the last {@link #clear}, from 0 on. */
-    public DirectBuffer buffer()
-    {
-        return records;
-    }
-
-    /** Length of what was read, in bytes. */
-    public int length()
-    {
-        return length;
-    }
-
-    /** Forgets what was read. */
-    public void clear()
-    {
-        length = 0;
     }
 
     @Override

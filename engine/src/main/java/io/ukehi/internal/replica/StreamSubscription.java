@@ -11,30 +11,37 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The client grants <b>credit</b>: the number of bytes that all messages of the subscription may have together. So a
  * slow client costs the node nothing. A piece of data that is longer than a message goes in several. Duty-cycle thread.
  */
-public final class StreamSubscription
+final class StreamSubscription
 {
     /** Most bytes of data in one message. It fits the shortest terms of a publication to a client. */
-    public static final int MAX_LENGTH = 16 * 1024;
+    static final int MAX_LENGTH = 16 * 1024;
 
-    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+    static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    final StreamSource source;
+    /** The client's number, which it keeps secret. */
+    final long clientId;
+    /** The client's number of this subscription. */
+    final long id;
+    /** What the source keeps with the subscription. */
+    Object state;
+    long sentBytes;
+    /** Whether the client has sent a request since the last cycle. */
+    boolean isJustAsked;
+    /** Whether there is something to send that had to wait in this cycle, though the client has granted credit. */
+    boolean isHeldUp;
+    /** Whether nothing more will be sent. */
+    boolean isGone;
 
     private final StreamSink sink;
-    private final StreamSource source;
-    private final long clientId;
-    private final long id;
     private long position;
     private long credit;
-    private long sentBytes;
     /** Bytes of an unfinished piece that are sent. */
     private int sentOfPiece;
     private int lengthOfPiece;
     private StreamCode end;
     private boolean isAnswerDue = true;
-    private boolean isJustAsked;
     private long askedNs;
-    private boolean isHeldUp;
-    private boolean isGone;
-    private Object state;
 
     StreamSubscription(
         final StreamSink sink, final StreamSource source, final long clientId, final long id, final long position)
@@ -46,43 +53,14 @@ public final class StreamSubscription
         this.position = position;
     }
 
-    /** The client's number, which it keeps secret. */
-    public long clientId()
-    {
-        return clientId;
-    }
-
-    /** The client's number of this subscription. */
-    public long id()
-    {
-        return id;
-    }
-
-    StreamSource source()
-    {
-        return source;
-    }
-
-    /** What the source has kept with the subscription. */
-    public Object state()
-    {
-        return state;
-    }
-
-    /** Keeps something of the source's with the subscription. */
-    public void state(final Object ofSource)
-    {
-        state = ofSource;
-    }
-
     /** From where on the client needs data. */
-    public long position()
+    long position()
     {
         return position;
     }
 
     /** There is nothing to send before this position. */
-    public void position(final long newPosition)
+    void position(final long newPosition)
     {
         Invariant.check(0 == sentOfPiece, "a piece is sent to its end", position, newPosition);
         position = newPosition;
@@ -94,12 +72,6 @@ public final class StreamSubscription
         credit = Math.max(credit, bytes);
         isAnswerDue = true;
         isJustAsked = true;
-    }
-
-    /** Whether the client has sent a request since the last cycle. */
-    boolean isJustAsked()
-    {
-        return isJustAsked;
     }
 
     /** How long the client has sent no request. */
@@ -115,7 +87,7 @@ public final class StreamSubscription
     }
 
     /** Whether anything can be sent. */
-    public boolean hasCredit()
+    boolean hasCredit()
     {
         return sentBytes < credit;
     }
@@ -124,7 +96,7 @@ public final class StreamSubscription
      * Length of the longest data that goes in one message now. 0 while a longer piece is unfinished: then only that may
      * be sent, with the same bytes as before.
      */
-    public int room()
+    int room()
     {
         return 0 == sentOfPiece ? (int)Math.min(MAX_LENGTH, credit - sentBytes) : 0;
     }
@@ -138,7 +110,7 @@ public final class StreamSubscription
      * @param length of the piece in bytes, greater than 0.
      * @return whether all of it is sent. If not, the source passes the same piece again in a later cycle.
      */
-    public boolean send(final long after, final DirectBuffer buffer, final int offset, final int length)
+    boolean send(final long after, final DirectBuffer buffer, final int offset, final int length)
     {
         Invariant.check(length > sentOfPiece, "the same piece is passed again", length, sentOfPiece);
         Invariant.check(0 == sentOfPiece || length == lengthOfPiece, "a piece stays the same", length, lengthOfPiece);
@@ -178,22 +150,16 @@ public final class StreamSubscription
     }
 
     /** There is more to send, but not in this cycle. The node looks again soon. */
-    public void holdUp()
+    void holdUp()
     {
         isHeldUp = true;
     }
 
     /** Ends the subscription, with a code and a position for the client. */
-    public void end(final StreamCode code, final long atPosition)
+    void end(final StreamCode code, final long atPosition)
     {
         end = code;
         position = atPosition;
-    }
-
-    /** Begins a cycle. */
-    void onCycle()
-    {
-        isHeldUp = false;
     }
 
     /** Ends a cycle: tells the client the end, or the position if it waits for an answer. Returns work done. */
@@ -214,22 +180,5 @@ public final class StreamSubscription
     boolean isEnding()
     {
         return null != end;
-    }
-
-    /** Whether nothing more will be sent. */
-    boolean isGone()
-    {
-        return isGone;
-    }
-
-    /** Whether there is something to send that had to wait in this cycle, though the client has granted credit. */
-    boolean isHeldUp()
-    {
-        return isHeldUp;
-    }
-
-    long sentBytes()
-    {
-        return sentBytes;
     }
 }

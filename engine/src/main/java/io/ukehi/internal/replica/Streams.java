@@ -7,7 +7,6 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The clients' subscriptions at a node. In each cycle another one is first, and each sends a limited number of bytes.
@@ -33,8 +32,6 @@ public final class Streams
 
     /** A client asks once a second. After so long a silence its subscription may have to make room for a new one. */
     private static final long ABANDONED_NS = 5_000_000_000L;
-
-    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final StreamSink sink;
     private final Map<SourceKind, StreamSource> sources = new EnumMap<>(SourceKind.class);
@@ -92,9 +89,28 @@ public final class Streams
         {
             refuse(clientId, id, StreamCode.UNKNOWN);
         }
+        else if (!sources.containsKey(kind))
+        {
+            refuse(clientId, id, StreamCode.UNSUPPORTED);
+        }
+        else if (!hasRoomFor(clientId) && !makeRoomFor(clientId))
+        {
+            refuse(clientId, id, StreamCode.TOO_MANY);
+        }
         else
         {
-            begin(clientId, id, sources.get(kind), position, credit, buffer, offset, length);
+            final StreamSubscription subscription =
+                new StreamSubscription(sink, sources.get(kind), clientId, id, position);
+            subscription.grant(credit);
+            final StreamCode code = subscription.source.onSubscribe(subscription, buffer, offset, length);
+            if (StreamCode.DATA == code)
+            {
+                subscriptions.add(subscription);
+            }
+            else
+            {
+                refuse(clientId, id, code);
+            }
         }
     }
 
@@ -103,7 +119,7 @@ public final class Streams
         for (int i = subscriptions.size() - 1; i >= 0; i--)
         {
             final StreamSubscription subscription = subscriptions.get(i);
-            if (subscription.id() == id && subscription.clientId() == clientId)
+            if (subscription.id == id && subscription.clientId == clientId)
             {
                 return i;
             }
@@ -111,49 +127,16 @@ public final class Streams
         return -1;
     }
 
-    private void begin(
-        final long clientId,
-        final long id,
-        final StreamSource source,
-        final long position,
-        final long credit,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
-    {
-        if (null == source)
-        {
-            refuse(clientId, id, StreamCode.UNSUPPORTED);
-            return;
-        }
-        if (!hasRoomFor(clientId) && !makeRoomFor(clientId))
-        {
-            refuse(clientId, id, StreamCode.TOO_MANY);
-            return;
-        }
-        final StreamSubscription subscription = new StreamSubscription(sink, source, clientId, id, position);
-        subscription.grant(credit);
-        final StreamCode code = source.onSubscribe(subscription, buffer, offset, length);
-        if (StreamCode.DATA == code)
-        {
-            subscriptions.add(subscription);
-        }
-        else
-        {
-            refuse(clientId, id, code);
-        }
-    }
-
     private boolean hasRoomFor(final long clientId)
     {
         int count = 0;
         for (int i = subscriptions.size() - 1; i >= 0; i--)
         {
-            count += subscriptions.get(i).clientId() == clientId ? 1 : 0;
+            count += subscriptions.get(i).clientId == clientId ? 1 : 0;
         }
         if (subscriptions.size() >= LIMIT)
         {
-            removeIf(subscription -> !sink.isConnected(subscription.clientId()));
+            removeIf(subscription -> !sink.isConnected(subscription.clientId));
         }
         return count < CLIENT_LIMIT && subscriptions.size() < LIMIT;
     }
@@ -165,10 +148,10 @@ public final class Streams
         for (int i = subscriptions.size() - 1; i >= 0; i--)
         {
             final StreamSubscription old = subscriptions.get(i);
-            if ((isFull || old.clientId() == clientId) && old.silenceNs(cycleNs) > ABANDONED_NS)
+            if ((isFull || old.clientId == clientId) && old.silenceNs(cycleNs) > ABANDONED_NS)
             {
                 // A client that still wants it subscribes anew.
-                refuse(old.clientId(), old.id(), StreamCode.UNKNOWN);
+                refuse(old.clientId, old.id, StreamCode.UNKNOWN);
                 remove(i);
             }
         }
@@ -178,13 +161,13 @@ public final class Streams
     /** A client that misses this message asks again. */
     private void refuse(final long clientId, final long id, final StreamCode code)
     {
-        sink.send(clientId, id, 0, 0, 0, code, NOTHING, 0, 0);
+        sink.send(clientId, id, 0, 0, 0, code, StreamSubscription.NOTHING, 0, 0);
     }
 
     /** A client has closed its connection. */
     public void onClosed(final long clientId)
     {
-        removeIf(subscription -> subscription.clientId() == clientId);
+        removeIf(subscription -> subscription.clientId == clientId);
     }
 
     /** Sends what the sources have. Returns work done. */
@@ -203,26 +186,26 @@ public final class Streams
         for (int i = 0; i < count; i++)
         {
             final StreamSubscription subscription = subscriptions.get(turn + i < count ? turn + i : turn + i - count);
-            final long before = subscription.sentBytes();
-            subscription.onCycle();
+            final long before = subscription.sentBytes;
+            subscription.isHeldUp = false;
             if (left > 0)
             {
                 workCount += poll(subscription, nowNs);
-                left -= (int)(subscription.sentBytes() - before);
+                left -= (int)(subscription.sentBytes - before);
             }
             else
             {
                 subscription.holdUp();
             }
             workCount += subscription.answer(nowNs);
-            isHeldUp |= subscription.isHeldUp();
+            isHeldUp |= subscription.isHeldUp;
         }
         // A subscription without credit sends nothing, so it would keep its snapshot after its client has gone.
-        if (!sink.isConnected(subscriptions.get(turn).clientId()))
+        if (!sink.isConnected(subscriptions.get(turn).clientId))
         {
             remove(turn);
         }
-        removeIf(StreamSubscription::isGone);
+        removeIf(subscription -> subscription.isGone);
         return workCount;
     }
 
@@ -239,12 +222,12 @@ public final class Streams
 
     private static int poll(final StreamSubscription subscription, final long nowNs)
     {
-        final long turnEnd = subscription.sentBytes() + TURN_LENGTH;
+        final long turnEnd = subscription.sentBytes + TURN_LENGTH;
         int count = 0;
-        while (!subscription.isEnding() && subscription.source().poll(subscription, nowNs))
+        while (!subscription.isEnding() && subscription.source.poll(subscription, nowNs))
         {
             count++;
-            if (subscription.sentBytes() >= turnEnd)
+            if (subscription.sentBytes >= turnEnd)
             {
                 subscription.holdUp();
                 break;
@@ -261,7 +244,7 @@ public final class Streams
         {
             subscriptions.set(place, last);
         }
-        removed.source().onClosed(removed);
+        removed.source.onClosed(removed);
     }
 
     /** Whether something could not be sent in this cycle, so that the node has to look again soon. */
