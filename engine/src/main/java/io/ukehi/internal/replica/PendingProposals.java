@@ -169,11 +169,7 @@ final class PendingProposals
             final int slot = pop();
             superseded.onEnd(sessionIds[slot], correlationIds[slot]);
         }
-        while (!orphans.isEmpty() && orphans.peek().index <= index)
-        {
-            final Orphan orphan = pollOrphan();
-            superseded.onEnd(orphan.sessionId, orphan.correlationId);
-        }
+        endOrphansTo(index, superseded);
         if (term > appliedTerm)
         {
             appliedTerm = term;
@@ -203,22 +199,22 @@ final class PendingProposals
     void abandonTo(final long index, final Sink abandoned)
     {
         putAside();
+        endOrphansTo(index, abandoned);
+    }
+
+    private void endOrphansTo(final long index, final Sink sink)
+    {
         while (!orphans.isEmpty() && orphans.peek().index <= index)
         {
             final Orphan orphan = pollOrphan();
-            abandoned.onEnd(orphan.sessionId, orphan.correlationId);
+            sink.onEnd(orphan.sessionId, orphan.correlationId);
         }
     }
 
     /** Nothing more will be applied. */
     void abandon(final Sink abandoned)
     {
-        putAside();
-        while (!orphans.isEmpty())
-        {
-            final Orphan orphan = pollOrphan();
-            abandoned.onEnd(orphan.sessionId, orphan.correlationId);
-        }
+        abandonTo(Long.MAX_VALUE, abandoned);
     }
 
     int size()

@@ -102,12 +102,6 @@ final class PendingReads
             length + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     }
 
-    /** Longest query in bytes. */
-    int maxLength()
-    {
-        return waiting.maxMsgLength() - HEADER_LENGTH;
-    }
-
     /** As {@link Replica#query}. */
     QueryCode ask(
         final long clientId,
@@ -118,19 +112,18 @@ final class PendingReads
         final int offset,
         final int length)
     {
-        if (length > maxLength())
+        if (length > waiting.maxMsgLength() - HEADER_LENGTH)
         {
             return QueryCode.REJECTED_TOO_LARGE;
         }
         if (Consistency.LEASE == consistency || Consistency.STALE == consistency)
         {
-            return put(arrived, clientId, correlationId, consistency, maxLagNs, buffer, offset, length) ?
-                QueryCode.ANSWERED : QueryCode.REJECTED_BACK_PRESSURED;
+            return put(arrived, clientId, correlationId, consistency, maxLagNs, buffer, offset, length);
         }
         return await(clientId, correlationId, consistency, buffer, offset, length);
     }
 
-    private static boolean put(
+    private static QueryCode put(
         final OneToOneRingBuffer ring,
         final long clientId,
         final long correlationId,
@@ -143,7 +136,7 @@ final class PendingReads
         final int claim = ring.tryClaim(1 + consistency.value(), HEADER_LENGTH + length);
         if (claim < 0)
         {
-            return false;
+            return QueryCode.REJECTED_BACK_PRESSURED;
         }
         final MutableDirectBuffer target = ring.buffer();
         target.putLong(claim + CLIENT_OFFSET, clientId);
@@ -151,7 +144,7 @@ final class PendingReads
         target.putLong(claim + NUMBER_OFFSET, number);
         target.putBytes(claim + HEADER_LENGTH, buffer, offset, length);
         ring.commit(claim);
-        return true;
+        return QueryCode.ANSWERED;
     }
 
     private QueryCode await(
@@ -168,8 +161,7 @@ final class PendingReads
             return codeOfLoss(consistency);
         }
         // A ticket without a query does no harm.
-        return put(waiting, clientId, correlationId, consistency, ticket, buffer, offset, length) ?
-            QueryCode.ANSWERED : QueryCode.REJECTED_BACK_PRESSURED;
+        return put(waiting, clientId, correlationId, consistency, ticket, buffer, offset, length);
     }
 
     /** A cycle begins, and its time has just been read. */
