@@ -176,8 +176,8 @@ final class ReplicaSnapshots
     boolean request()
     {
         // A new request gets its own attempt to hand over.
-        hasHandedOver &= schedule.isRequested();
-        schedule.request();
+        hasHandedOver &= schedule.isRequested;
+        schedule.isRequested = true;
         return isOffered;
     }
 
@@ -248,11 +248,11 @@ final class ReplicaSnapshots
         }
         ask();
         skipped.add(applier.appliedIndex(), applier.appliedBytes(), nowNs);
-        if (isOffered && !hasHandedOver && (schedule.isRequested() || skipped.count() >= SPARED))
+        if (isOffered && !hasHandedOver && (schedule.isRequested || skipped.count >= SPARED))
         {
             hasHandedOver = raft.transferLeadership();
         }
-        return !isOffered || raft.isTransferring() || !schedule.isRequested() && skipped.count() < 2 * SPARED;
+        return !isOffered || raft.isTransferring() || !schedule.isRequested && skipped.count < 2 * SPARED;
     }
 
     /** Commands do not wait for the messages to clients, which are written last. */
@@ -297,7 +297,7 @@ final class ReplicaSnapshots
         isUrgent = false;
         taskLength = 0;
         hasHandedOver = false;
-        skipped.clear();
+        skipped.count = 0;
         if (applier.isAppliedDuringSnapshot())
         {
             turnNs += schedule.turnNs(raft, expectedLength(task));
@@ -437,13 +437,7 @@ final class ReplicaSnapshots
     /** Whether a snapshot is being taken, loaded or received. */
     boolean isUnderWay()
     {
-        return isTaking() || isLoading() || exchange.receivedPercent() >= 0;
-    }
-
-    /** Whether a snapshot is being taken. */
-    boolean isTaking()
-    {
-        return null != output;
+        return null != output || isLoading() || exchange.receivedPercent() >= 0;
     }
 
     /** Gives up unfinished work, because the replica stops. */

@@ -4,7 +4,8 @@ package io.ukehi.internal.replica;
 final class SkippedSnapshots
 {
     private final SnapshotPolicy policy;
-    private int count;
+    /** Since the last snapshot. */
+    int count;
     private long lastIndex;
     private long lastBytes;
     private long lastNs;
@@ -25,15 +26,5 @@ final class SkippedSnapshots
             lastBytes = appliedBytes;
             lastNs = nowNs;
         }
-    }
-
-    int count()
-    {
-        return count;
-    }
-
-    void clear()
-    {
-        count = 0;
     }
 }

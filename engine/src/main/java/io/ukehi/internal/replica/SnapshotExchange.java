@@ -245,20 +245,15 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         return chunk == output.nextChunk() && output.hasRoom() && output.put(buffer, offset, length);
     }
 
-    /** The writing of a snapshot has ended. Returns whether it was a received one. */
-    boolean onEnded(final SnapshotOutput ended)
+    /** The writing of a snapshot has ended, which may be the received one. */
+    void onEnded(final SnapshotOutput ended)
     {
-        if (ended != output)
+        if (ended == output)
         {
-            return false;
+            output = null;
+            isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
+            current = isDurable ? current : null;
         }
-        output = null;
-        isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
-        if (!isDurable)
-        {
-            current = null;
-        }
-        return true;
     }
 
     @Override
@@ -271,8 +266,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
         if (log.termAt(manifest.index()) != manifest.term())
         {
-            log.resetTo(
-                manifest.index(), manifest.term(), manifest.token(), manifest.clusterTimeNs(), manifest.frameCrc());
+            SnapshotStart.resetTo(manifest, log);
         }
         snapshots.onInstalled(manifest);
         current = null;

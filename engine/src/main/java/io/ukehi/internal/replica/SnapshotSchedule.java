@@ -37,7 +37,8 @@ final class SnapshotSchedule
 
     private final SnapshotPolicy policy;
     private final int memberId;
-    private boolean isRequested;
+    /** Whether the next snapshot is due at once, regardless of the policy, because somebody waits for it. */
+    boolean isRequested;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -50,18 +51,6 @@ final class SnapshotSchedule
     {
         this.policy = policy;
         this.memberId = memberId;
-    }
-
-    /** Makes the next snapshot due at once, regardless of the policy. */
-    void request()
-    {
-        isRequested = true;
-    }
-
-    /** Whether the next snapshot was requested, so that an operator waits for it. */
-    boolean isRequested()
-    {
-        return isRequested;
     }
 
     /**

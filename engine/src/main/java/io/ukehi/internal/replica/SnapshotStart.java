@@ -36,9 +36,10 @@ public final class SnapshotStart
         return index;
     }
 
-    private static void resetTo(final SnapshotManifest newest, final RaftLog log)
+    /** Replaces the whole log by a snapshot. */
+    static void resetTo(final SnapshotManifest snapshot, final RaftLog log)
     {
-        log.resetTo(newest.index(), newest.term(), newest.token(), newest.clusterTimeNs(), newest.frameCrc());
+        log.resetTo(snapshot.index(), snapshot.term(), snapshot.token(), snapshot.clusterTimeNs(), snapshot.frameCrc());
     }
 
     /** Whether entries are missing between the newest snapshot and the log. */

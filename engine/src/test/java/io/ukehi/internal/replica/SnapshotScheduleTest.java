@@ -109,7 +109,7 @@ class SnapshotScheduleTest
     {
         final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE), 1_000_000);
         member.take(100);
-        member.schedule.request();
+        member.schedule.isRequested = true;
         assertFalse(member.schedule.isDue(100, 1000, member.newest, 0), "there is one");
         assertTrue(member.schedule.isDue(101, 1010, member.newest, 0));
         member.take(101);
