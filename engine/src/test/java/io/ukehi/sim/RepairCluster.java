@@ -14,6 +14,7 @@ import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
@@ -166,7 +167,7 @@ final class RepairCluster
             replica = new Replica(
                 config, wal, hardState,
                 DoubtFile.open(disk), new RecordingSender(id, RepairCluster.this::send),
-                new Machine(), new ReplicaLimits(1024, 64, 64, 0xFFFF_FFFFL), new Listener());
+                new Machine(), new ReplicaLimits(1024, 64, 64, 0xFFFF_FFFFL, SessionLimits.DEFAULT), new Listener());
             replica.start();
         }
 

@@ -197,7 +197,7 @@ final class SimSettings
         return new SessionLimits(
             random.between(1, 2 * clients), random.between(1_000 * MS, 4_000 * MS), random.between(1, 8),
             random.between(1, 1 + random.nextInt(1_000)), random.between(1, 1 + random.nextInt(1_000)),
-            random.nextBoolean() ? Pushes.LIMIT_DEFAULT : random.nextInt(3_000));
+            random.nextBoolean() ? Pushes.LIMIT_DEFAULT : random.nextInt(3_000), Long.MAX_VALUE);
     }
 
     private static CorruptionPolicy corruptionPolicy(final SimRandom random)

@@ -31,13 +31,7 @@ public record ReplicaLimits(
 
     public ReplicaLimits(final int maxReplyLength)
     {
-        this(APPLY_LIMIT_DEFAULT, PENDING_LIMIT_DEFAULT, maxReplyLength, FencingToken.MAX_PART);
-    }
-
-    public ReplicaLimits(
-        final int applyLimit, final int pendingLimit, final int maxReplyLength, final long maxTokenSequence)
-    {
-        this(applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, SessionLimits.DEFAULT);
+        this(APPLY_LIMIT_DEFAULT, PENDING_LIMIT_DEFAULT, maxReplyLength, FencingToken.MAX_PART, SessionLimits.DEFAULT);
     }
 
     public ReplicaLimits(

@@ -30,17 +30,6 @@ public record SessionLimits(
         final int replyBytesLimit,
         final int inflightBytes)
     {
-        this(sessionLimit, timeoutNs, replyLimit, replyBytesLimit, inflightBytes, Pushes.LIMIT_DEFAULT);
-    }
-
-    public SessionLimits(
-        final int sessionLimit,
-        final long timeoutNs,
-        final int replyLimit,
-        final int replyBytesLimit,
-        final int inflightBytes,
-        final int pushRetention)
-    {
-        this(sessionLimit, timeoutNs, replyLimit, replyBytesLimit, inflightBytes, pushRetention, Long.MAX_VALUE);
+        this(sessionLimit, timeoutNs, replyLimit, replyBytesLimit, inflightBytes, Pushes.LIMIT_DEFAULT, Long.MAX_VALUE);
     }
 }

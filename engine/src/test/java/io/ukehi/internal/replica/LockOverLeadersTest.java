@@ -58,7 +58,7 @@ class LockOverLeadersTest
                 new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
-                new KvStateMachine(), new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL), this);
+                new KvStateMachine(), new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
             replica.start();
         }
 

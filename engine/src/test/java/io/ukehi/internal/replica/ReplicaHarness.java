@@ -187,7 +187,7 @@ abstract class ReplicaHarness
         replica = new Replica(
             new RaftConfig(1, members).committedTo(committed), log, hardState,
             DoubtStore.NONE, sender, machine,
-            new ReplicaLimits(applyLimit, pendingLimit, 1000, FencingToken.MAX_PART), told);
+            new ReplicaLimits(applyLimit, pendingLimit, 1000, FencingToken.MAX_PART, SessionLimits.DEFAULT), told);
         replica.start();
         return replica;
     }

@@ -105,7 +105,7 @@ class TimerTest
                 new RaftConfig(id, 1, 2, 3), new InMemoryLog(),
                 new InMemoryHardState(), DoubtStore.NONE,
                 new RecordingSender(id, message -> members.get(message.to() - 1).inbox.add(message)),
-                alarms, new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL), this);
+                alarms, new ReplicaLimits(100, 100, 1_000, 0xFFFF_FFFFL, SessionLimits.DEFAULT), this);
             replica.start();
         }
 
