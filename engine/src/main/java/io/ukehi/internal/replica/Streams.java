@@ -20,12 +20,6 @@ public final class Streams
     /** Most subscriptions of all clients. */
     public static final int LIMIT = 1024;
 
-    /** Position in a request that only grants credit. */
-    public static final long SAME_POSITION = -1;
-
-    /** Credit in a request that ends a subscription. */
-    public static final long NO_MORE = -1;
-
     /** Bytes that one subscription sends in a cycle before the next one has its turn, and all of them together. */
     private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
     private static final int CYCLE_LENGTH = 4 * StreamSubscription.MAX_LENGTH;
@@ -61,7 +55,9 @@ public final class Streams
     /**
      * A client subscribes, grants credit, or ends a subscription: see the message Subscribe. The values may be any.
      *
-     * @param kind of the source; null if it is unknown here.
+     * @param kind     of the source; null if it is unknown here.
+     * @param position negative in a request that only grants credit.
+     * @param credit   negative in a request that ends a subscription.
      */
     public void onSubscribe(
         final long clientId,
