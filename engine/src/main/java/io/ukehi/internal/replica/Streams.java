@@ -15,10 +15,10 @@ import org.agrona.DirectBuffer;
 public final class Streams
 {
     /** Most subscriptions of one client. */
-    public static final int CLIENT_LIMIT = 16;
+    static final int CLIENT_LIMIT = 16;
 
     /** Most subscriptions of all clients. */
-    public static final int LIMIT = 1024;
+    static final int LIMIT = 1024;
 
     /** Bytes that one subscription sends in a cycle before the next one has its turn, and all of them together. */
     private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
@@ -47,7 +47,7 @@ public final class Streams
     }
 
     /** Number of subscriptions. */
-    public int count()
+    int count()
     {
         return subscriptions.size();
     }

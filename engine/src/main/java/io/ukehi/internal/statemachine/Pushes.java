@@ -51,7 +51,7 @@ public final class Pushes
     boolean isLoading;
 
     /** @param maxLength of a message in bytes, at most {@link #MAX_LENGTH}. */
-    public Pushes(final int maxLength)
+    Pushes(final int maxLength)
     {
         this(maxLength, MIN_PAGE_LENGTH);
     }
@@ -76,7 +76,7 @@ public final class Pushes
     }
 
     /** Sets the limit of kept messages in bytes. It counts from the next message on. */
-    public void limit(final int newLimit)
+    void limit(final int newLimit)
     {
         limit = Math.max(0, newLimit);
         pages.directLimit = directLength(limit, maxLength);
@@ -101,8 +101,7 @@ public final class Pushes
      * @return number of the message in the session.
      * @throws IllegalArgumentException if the message is too long.
      */
-    public long push(
-        final long sessionId, final long index, final DirectBuffer buffer, final int offset, final int length)
+    long push(final long sessionId, final long index, final DirectBuffer buffer, final int offset, final int length)
     {
         checkLength(length);
         PushStream stream = sessions.get(sessionId);
@@ -211,7 +210,7 @@ public final class Pushes
     }
 
     /** A session has ended. Its messages stay until they are dropped as the oldest. */
-    public void closeSession(final long sessionId)
+    void closeSession(final long sessionId)
     {
         final PushStream stream = sessions.remove(sessionId);
         if (null != stream)
@@ -242,7 +241,7 @@ public final class Pushes
     }
 
     /** A number that is equal for equal content, and very likely different otherwise; 0 before the first message. */
-    public long digest()
+    long digest()
     {
         return digest;
     }
