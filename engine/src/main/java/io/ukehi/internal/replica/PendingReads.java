@@ -35,17 +35,11 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  */
 final class PendingReads
 {
-    /** Called when a query has ended. */
-    interface Sink
-    {
-        /** As {@link ReplicaListener#onQuery}. */
-        void onQuery(
-            long clientId, long correlationId, QueryCode code, long index, DirectBuffer reply, int offset, int length);
-    }
+    /** In place of a verdict's index: the tickets are lost. */
+    static final long LOST = -1;
 
     /** Room for verdicts, a power of two. */
     private static final int MAX_VERDICTS = 64;
-    private static final long LOST = -1;
     private static final int CLIENT_OFFSET = 0;
     private static final int CORRELATION_OFFSET = 8;
     /**
@@ -58,7 +52,7 @@ final class PendingReads
 
     private final Raft raft;
     private final CommandApplier applier;
-    private final Sink sink;
+    private final ReplicaListener listener;
     private final int limit;
     private final OneToOneRingBuffer waiting;
     private final OneToOneRingBuffer arrived;
@@ -81,16 +75,20 @@ final class PendingReads
     /**
      * @param raft        tells what is committed.
      * @param applier     asks the state machine.
-     * @param sink        called once for every accepted query.
+     * @param listener    called once for every accepted query.
      * @param limit       greatest number of queries that are answered in a cycle, for each ring.
      * @param queueLength of each ring in bytes, a power of two. A query may have an eighth of it.
      */
     PendingReads(
-        final Raft raft, final CommandApplier applier, final Sink sink, final int limit, final int queueLength)
+        final Raft raft,
+        final CommandApplier applier,
+        final ReplicaListener listener,
+        final int limit,
+        final int queueLength)
     {
         this.raft = raft;
         this.applier = applier;
-        this.sink = sink;
+        this.listener = listener;
         this.limit = limit;
         this.waiting = ring(queueLength);
         this.arrived = ring(queueLength);
@@ -170,19 +168,8 @@ final class PendingReads
         arrivedBefore = arrived.producerPosition();
     }
 
-    /** As {@link io.ukehi.internal.raft.RaftListener#onReadIndex}. */
-    void onConfirmed(final long ticket, final long index, final long sinceNs)
-    {
-        add(ticket, index, sinceNs);
-    }
-
-    /** As {@link io.ukehi.internal.raft.RaftListener#onReadIndexLost}. */
-    void onLost(final long ticket)
-    {
-        add(ticket, LOST, 0);
-    }
-
-    private void add(final long ticket, final long index, final long sinceNs)
+    /** As {@link io.ukehi.internal.raft.RaftListener#onReadIndex}; the index may be {@link #LOST}. */
+    void onVerdict(final long ticket, final long index, final long sinceNs)
     {
         if (verdictTail - verdictHead < MAX_VERDICTS)
         {
@@ -334,7 +321,7 @@ final class PendingReads
         }
         else
         {
-            sink.onQuery(
+            listener.onQuery(
                 buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
                 QueryCode.ANSWERED, applier.appliedIndex(), applier.queryReply(), 0, replyLength);
         }
@@ -342,7 +329,7 @@ final class PendingReads
 
     private void reject(final MutableDirectBuffer buffer, final int offset, final QueryCode code)
     {
-        sink.onQuery(
+        listener.onQuery(
             buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
             code, 0, NOTHING, 0, 0);
     }

@@ -21,9 +21,13 @@ import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.AppliedListener;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.UnappliedCommands;
 import io.ukehi.raft.Role;
@@ -92,8 +96,7 @@ public final class Replica
         this.abandoned = listener::onAbandoned;
         this.applyLimit = limits.applyLimit();
         this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
-        final AppliedEvents applied = new AppliedEvents(this, pending, listener);
-        this.applier = new CommandApplier(log, stateMachine, applied, limits.maxReplyLength());
+        this.applier = new CommandApplier(log, stateMachine, new AppliedEvents(), limits.maxReplyLength());
         this.replayTo = config.initialCommitIndex;
         this.memberId = config.nodeId;
         config.stateCapacity = stateMachine.stateCapacity();
@@ -101,11 +104,8 @@ public final class Replica
         this.raft = new Raft(
             config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
-        applied.listening(raft.listening());
-        this.gate = new SessionGate(
-            raft, applier, pending, listener, limits.sessions(), this::isRecovering);
-        this.reads = new PendingReads(
-            raft, applier, listener::onQuery, limits.applyLimit(), limits.readQueueLength());
+        this.gate = new SessionGate(raft, applier, pending, listener, limits.sessions(), this::isRecovering);
+        this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
         this.timers = new TimerTrigger(raft, applier, applyLimit);
     }
 
@@ -139,14 +139,13 @@ public final class Replica
     {
         Invariant.check(!isStarted, "a replica is started once");
         isStarted = true;
-        if (null != snapshots && null != snapshots.newest())
+        final SnapshotManifest newest = null == snapshots ? null : snapshots.store.newest();
+        Invariant.check(null != newest || log.firstIndex() <= 1,
+            "the log goes on where the state ends", 0, log.firstIndex());
+        applier.start();
+        if (null != newest)
         {
-            applier.startEmpty();
-            snapshots.beginLoad();
-        }
-        else
-        {
-            applier.start(0);
+            snapshots.beginLoad(newest);
         }
     }
 
@@ -347,11 +346,11 @@ public final class Replica
     /** Keeps the newest snapshot until the caller closes it; null if there is none. */
     public SnapshotHold holdSnapshot()
     {
-        return null == snapshots ? null : snapshots.hold();
+        return null == snapshots ? null : snapshots.store.hold();
     }
 
     /** Reads the state of the newest snapshot; null if there is none, or no reader is free. The caller closes it. */
-    public StateRecords readSnapshot()
+    StateRecords readSnapshot()
     {
         return null == snapshots ? null : snapshots.read();
     }
@@ -474,15 +473,99 @@ public final class Replica
         return applier.timers().count();
     }
 
-    CommandApplier applier()
-    {
-        return applier;
-    }
-
     /** Number of commands without an outcome. */
     public int pendingCount()
     {
         return pending.size();
+    }
+
+    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was drawn. */
+    long confirmedTicket()
+    {
+        return reads.confirmedTicket;
+    }
+
+    /** Ends this node's proposals when entries are applied, and tells the listener, except during the replay. */
+    private final class AppliedEvents implements AppliedListener
+    {
+        @Override
+        public void onApplied(final EntryHeader header, final DirectBuffer reply, final int offset, final int length)
+        {
+            raft.listening().onCommand();
+            final boolean isProposedHere = pending.onApplied(header.index(), header.term(), superseded);
+            if (!isRecovering)
+            {
+                listener.onCommitted(header, reply, offset, length, isProposedHere);
+            }
+        }
+
+        /**
+         * The last applied entry decides about a command. If it was proposed here, it is not superseded. Returns
+         * whether the listener is called.
+         */
+        private boolean isToTell()
+        {
+            pending.onApplied(applier.appliedIndex(), applier.appliedTerm(), superseded);
+            return !isRecovering;
+        }
+
+        @Override
+        public void onMalformed(final long index, final long term, final int payloadLength)
+        {
+            listener.onMalformed(index, term, payloadLength);
+        }
+
+        @Override
+        public void onTimers()
+        {
+            raft.listening().onCommand();
+        }
+
+        @Override
+        public void onSessionOpened(final long clientId, final SessionState session)
+        {
+            gate.onOpenApplied(applier.appliedTerm());
+            if (!isRecovering)
+            {
+                listener.onSessionOpened(clientId, session);
+            }
+        }
+
+        @Override
+        public void onSessionClosed(final SessionState session, final boolean isExpired)
+        {
+            if (!isRecovering)
+            {
+                listener.onSessionClosed(session, isExpired);
+            }
+        }
+
+        @Override
+        public void onRepeated(final SessionState session, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onRepeated(session, sequence);
+            }
+        }
+
+        @Override
+        public void onNotTaken(final SessionState session, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onNotTaken(session, sequence);
+            }
+        }
+
+        @Override
+        public void onUnknownSession(final long sessionId, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onUnknownSession(sessionId, sequence);
+            }
+        }
     }
 
     private final class Observer implements RaftListener
@@ -501,19 +584,13 @@ public final class Replica
         @Override
         public void onReadIndex(final long ticket, final long index, final long sinceNs)
         {
-            reads.onConfirmed(ticket, index, sinceNs);
+            reads.onVerdict(ticket, index, sinceNs);
         }
 
         @Override
         public void onReadIndexLost(final long ticket)
         {
-            reads.onLost(ticket);
+            reads.onVerdict(ticket, PendingReads.LOST, 0);
         }
-    }
-
-    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was drawn. */
-    public long confirmedTicket()
-    {
-        return reads.confirmedTicket;
     }
 }

@@ -5,7 +5,6 @@ import io.ukehi.internal.RateLimit;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftLog;
-import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
@@ -42,7 +41,7 @@ final class ReplicaSnapshots
     private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
     private static final byte[] NO_BYTES = new byte[0];
 
-    private final SnapshotStore store;
+    final SnapshotStore store;
     private final SnapshotPolicy policy;
     private final RaftLog log;
     private final CommandApplier applier;
@@ -110,18 +109,8 @@ final class ReplicaSnapshots
         }
     }
 
-    /** Begins to load the newest snapshot. Returns false if there is none. */
-    boolean beginLoad()
-    {
-        final SnapshotManifest newest = store.newest();
-        if (null != newest)
-        {
-            beginLoad(newest);
-        }
-        return null != newest;
-    }
-
-    private void beginLoad(final SnapshotManifest manifest)
+    /** Begins to replace the state by that of a snapshot. */
+    void beginLoad(final SnapshotManifest manifest)
     {
         final SnapshotInput input = store.read(manifest, 0);
         Invariant.check(null != input, "there is room for a reader", manifest.index());
@@ -179,12 +168,6 @@ final class ReplicaSnapshots
         hasHandedOver &= schedule.isRequested;
         schedule.isRequested = true;
         return isOffered;
-    }
-
-    /** See {@link SnapshotStore#hold()}. */
-    SnapshotHold hold()
-    {
-        return store.hold();
     }
 
     /** Reads the newest snapshot for a subscriber; null if there is none, or no reader is free. */
@@ -414,12 +397,6 @@ final class ReplicaSnapshots
     {
         final SnapshotManifest newest = store.newest();
         return null == newest ? 0 : newest.index();
-    }
-
-    /** The newest durable snapshot; null if there is none. */
-    SnapshotManifest newest()
-    {
-        return store.newest();
     }
 
     /** Bytes written of the snapshot being taken; -1 if there is none. */

@@ -80,7 +80,7 @@ public final class CommandApplier
     private int timersLeft;
 
     /**
-     * Before {@link #start(long)} nothing can be applied.
+     * Before {@link #start()} nothing can be applied.
      *
      * @param log            to read committed entries from.
      * @param stateMachine   the user's.
@@ -110,26 +110,8 @@ public final class CommandApplier
             AppliedState.APPLY_TIMER.equals(frame.getMethodName()));
     }
 
-    /**
-     * Starts the state machine. It continues with the entry after {@code stateIndex}.
-     *
-     * @param stateIndex last entry that the state contains; 0 for an empty state, which is then built from the whole
-     *                   log.
-     */
-    public void start(final long stateIndex)
-    {
-        Invariant.check(stateIndex >= 0 && stateIndex <= log.lastIndex(),
-            "a state contains only entries of the log", stateIndex, log.lastIndex());
-        Invariant.check(stateIndex + 1 >= log.firstIndex(),
-            "the log goes on where the state ends", stateIndex, log.firstIndex());
-        state.index = stateIndex;
-        state.term = Math.max(0, log.termAt(stateIndex));
-        state.unapplied.reset(stateIndex + 1);
-        startEmpty();
-    }
-
-    /** Starts the state machine without a state. Nothing is applied before {@link #restore}. */
-    public void startEmpty()
+    /** Starts the state machine with an empty state. Entries follow from the first one on, or a {@link #restore}. */
+    public void start()
     {
         Invariant.check(!started, "an applier is started once");
         started = true;
