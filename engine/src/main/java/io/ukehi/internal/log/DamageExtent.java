@@ -9,7 +9,6 @@ import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.log.RecoveryCase;
 import java.util.List;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
@@ -83,7 +82,7 @@ final class DamageExtent
             if (isFrame(buffer, at, counted))
             {
                 highest = EntryFrame.index(buffer, at);
-                at += BitUtil.align(EntryFrame.length(buffer, at), EntryFrame.ALIGNMENT);
+                at += EntryFrame.alignedLength(buffer, at);
                 counted = at;
                 end = buffer.capacity();
             }
@@ -91,7 +90,7 @@ final class DamageExtent
                 EntryFrame.isIntact(crc, buffer, at, buffer.capacity() - at))
             {
                 end = Math.min(end, at);
-                at += BitUtil.align(EntryFrame.length(buffer, at), EntryFrame.ALIGNMENT);
+                at += EntryFrame.alignedLength(buffer, at);
             }
             else
             {

@@ -16,7 +16,6 @@ import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.RecoveryCase;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
@@ -102,7 +101,7 @@ final class DetachedTail
      */
     private boolean isOfLog(final DirectBuffer buffer, final int at, final boolean hasNext)
     {
-        final int next = at + BitUtil.align(EntryFrame.length(buffer, at), EntryFrame.ALIGNMENT);
+        final int next = at + EntryFrame.alignedLength(buffer, at);
         link.set(buffer, at);
         final boolean isLast = next + EntryFrame.HEADER_LENGTH > buffer.capacity() ||
             0 == EntryFrame.length(buffer, next);
@@ -140,7 +139,7 @@ final class DetachedTail
     boolean admits(final LogSegment segment, final DirectBuffer source, final int offset)
     {
         final long index = EntryFrame.index(source, offset);
-        final int end = segment.end() + BitUtil.align(EntryFrame.length(source, offset), EntryFrame.ALIGNMENT);
+        final int end = segment.end() + EntryFrame.alignedLength(source, offset);
         if (index == gapEndIndex)
         {
             return EntryFrame.crc(source, offset) == gapEndCrc &&

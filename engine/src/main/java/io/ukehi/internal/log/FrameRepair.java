@@ -91,7 +91,7 @@ final class FrameRepair
                 return 0;
             }
             link.set(source, at);
-            at += BitUtil.align(EntryFrame.length(source, at), EntryFrame.ALIGNMENT);
+            at += EntryFrame.alignedLength(source, at);
         }
         return at - run.frameOffset();
     }

@@ -9,7 +9,6 @@ import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageException;
-import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
@@ -161,7 +160,7 @@ final class LogScrub implements AutoCloseable
             return 0;
         }
         tail.set(window.buffer, at);
-        return BitUtil.align(EntryFrame.length(window.buffer, at), EntryFrame.ALIGNMENT);
+        return EntryFrame.alignedLength(window.buffer, at);
     }
 
     /** The same for a record of the earlier implementation. */

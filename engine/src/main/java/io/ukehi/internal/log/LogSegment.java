@@ -8,7 +8,6 @@ import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.storage.StorageFile;
 import java.util.Arrays;
-import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -139,7 +138,7 @@ final class LogSegment
     /** Position of the frame after the one at a position. */
     int after(final int position)
     {
-        return position + BitUtil.align(EntryFrame.length(buffer(), position), EntryFrame.ALIGNMENT);
+        return position + EntryFrame.alignedLength(buffer(), position);
     }
 
     /** Removes an entry and all after it, and overwrites them with zeros in memory. Returns the number of bytes. */

@@ -83,8 +83,7 @@ final class SealedReader
         for (long index = fromIndex; index <= toIndex; index++)
         {
             final int left = loaded - end;
-            if (count > 0 && (left < EntryFrame.HEADER_LENGTH ||
-                BitUtil.align(EntryFrame.length(run, end), EntryFrame.ALIGNMENT) > left))
+            if (count > 0 && (left < EntryFrame.HEADER_LENGTH || EntryFrame.alignedLength(run, end) > left))
             {
                 // This entry is incomplete in the buffer, or damaged. The read that begins with it finds out.
                 return;
@@ -96,7 +95,7 @@ final class SealedReader
                 return;
             }
             previousCrc = EntryFrame.crc(run, end);
-            end += BitUtil.align(EntryFrame.length(run, end), EntryFrame.ALIGNMENT);
+            end += EntryFrame.alignedLength(run, end);
             count++;
         }
     }
@@ -132,9 +131,7 @@ final class SealedReader
         long at = segment.knownIndex(index);
         while (isEntry(segment, position, at))
         {
-            position += BitUtil.align(
-                EntryFrame.length(window.buffer, window.seek(position, EntryFrame.HEADER_LENGTH)),
-                EntryFrame.ALIGNMENT);
+            position += EntryFrame.alignedLength(window.buffer, window.seek(position, EntryFrame.HEADER_LENGTH));
             at++;
         }
         return at;

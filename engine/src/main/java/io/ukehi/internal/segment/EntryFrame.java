@@ -225,13 +225,6 @@ public final class EntryFrame
     {
         final int end = offset + length;
         int at = offset;
-        while (at < end && 0 != (at & 7))
-        {
-            if (0 != buffer.getByte(at++))
-            {
-                return false;
-            }
-        }
         for (; at + Long.BYTES <= end; at += Long.BYTES)
         {
             if (0 != buffer.getLong(at))

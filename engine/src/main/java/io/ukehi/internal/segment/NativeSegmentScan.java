@@ -112,7 +112,7 @@ public final class NativeSegmentScan extends SegmentScan
         {
             entry.setNative(buffer, at);
             tail.set(buffer, at);
-            moveTo(at + BitUtil.align(EntryFrame.length(buffer, at), EntryFrame.ALIGNMENT));
+            moveTo(at + EntryFrame.alignedLength(buffer, at));
             return true;
         }
         final RecoveryTable.Place found = place(at);
