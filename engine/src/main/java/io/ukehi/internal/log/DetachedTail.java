@@ -77,11 +77,11 @@ final class DetachedTail
     {
         final DirectBuffer buffer = segment.buffer();
         final boolean hasNext = findNextSegment(segment, tail);
-        for (int at = segment.end() + EntryFrame.ALIGNMENT;
+        for (int at = segment.end + EntryFrame.ALIGNMENT;
             at <= segment.length - EntryFrame.HEADER_LENGTH; at += EntryFrame.ALIGNMENT)
         {
             final long index = EntryFrame.index(buffer, at);
-            final int gap = at - segment.end();
+            final int gap = at - segment.end;
             if (index > tail.index() + 1 && index <= tail.index() + 1 + gap / EntryFrame.HEADER_LENGTH &&
                 EntryFrame.isIntact(crc, buffer, at, segment.length - at) && isOfLog(buffer, at, hasNext))
             {
@@ -139,7 +139,7 @@ final class DetachedTail
     boolean admits(final LogSegment segment, final DirectBuffer source, final int offset)
     {
         final long index = EntryFrame.index(source, offset);
-        final int end = segment.end() + EntryFrame.alignedLength(source, offset);
+        final int end = segment.end + EntryFrame.alignedLength(source, offset);
         if (index == gapEndIndex)
         {
             return EntryFrame.crc(source, offset) == gapEndCrc &&
@@ -189,11 +189,11 @@ final class DetachedTail
     {
         final SegmentScan scan = new NativeSegmentScan(
             segment.sequence, segment.file(), config.logId, following.isEmpty(), true);
-        scan.moveTo(segment.end());
+        scan.moveTo(segment.end);
         while (scan.next(tail, entry))
         {
             terms.onAppend(tail.index(), tail.term());
-            segment.onAppended(scan.end() - segment.end());
+            segment.onAppended(scan.end() - segment.end);
         }
         isTorn = RecoveryCase.Kind.TORN == scan.ending().kind();
         segment.file().release();
@@ -213,8 +213,8 @@ final class DetachedTail
         }
         following.removeFirst();
         final LogSegment next = new LogSegment(scan.sequence(), file, false);
-        next.begin(tail, last.basePosition() + last.length);
-        last.next(next);
+        next.begin(tail, last.basePosition + last.length);
+        last.next = next;
         return next;
     }
 
@@ -237,7 +237,7 @@ final class DetachedTail
     /** Sets aside everything that is not part of the log. The caller cuts the segment itself. */
     List<String> setAside(final LogSegment segment)
     {
-        Invariant.check(segment.isWritable(), "the log ends in a segment that is written to", segment.sequence);
+        Invariant.check(segment.isWritable, "the log ends in a segment that is written to", segment.sequence);
         final DamagedFiles aside = new DamagedFiles(storage);
         if (segment.usedBehindEnd() > 0)
         {

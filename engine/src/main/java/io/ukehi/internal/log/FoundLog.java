@@ -121,21 +121,21 @@ final class FoundLog implements AutoCloseable
         {
             older.begin(tail);
         }
-        segment.begin(tail, null == previous ? 0 : previous.basePosition() + previous.length);
+        segment.begin(tail, null == previous ? 0 : previous.basePosition + previous.length);
         if (null != previous)
         {
-            previous.next(segment);
+            previous.next = segment;
         }
         int crc = tail.crc();
         while (scan.next(tail, entry))
         {
             if (null != older)
             {
-                older.onRecord(segment.end(), crc);
+                older.onRecord(segment.end, crc);
                 crc = tail.crc();
             }
             terms.onAppend(tail.index(), tail.term());
-            segment.onAppended(scan.end() - segment.end());
+            segment.onAppended(scan.end() - segment.end);
         }
     }
 

@@ -23,7 +23,6 @@ final class FrameRepair
     private final long logId;
     private final Crc32c crc = new Crc32c();
     private final LogTail link = new LogTail();
-    private final LogTail before = new LogTail();
 
     FrameRepair(final Storage storage, final SealedReader reader, final long logId)
     {
@@ -42,7 +41,7 @@ final class FrameRepair
      */
     boolean repair(final LogSegment segment, final LogSegment next, final LogCursor run)
     {
-        Invariant.check(!segment.isWritable(), "a sealed segment is repaired", segment.sequence);
+        Invariant.check(!segment.isWritable, "a sealed segment is repaired", segment.sequence);
         final long index = run.index();
         reader.open(segment);
         final int position = reader.locate(segment, index);
@@ -51,7 +50,7 @@ final class FrameRepair
             return false;
         }
         final int length = follow(segment, run);
-        if (length <= 0 || position + length > segment.end() || !fitsBehind(segment, next, position + length))
+        if (length <= 0 || position + length > segment.end || !fitsBehind(segment, next, position + length))
         {
             return false;
         }
@@ -65,15 +64,15 @@ final class FrameRepair
     long nextDamaged(final LogSegment segment)
     {
         final long index = link.index() + 1;
-        return index > segment.lastIndex() || reader.read(segment, index, before) ? 0 : index;
+        return index > segment.lastIndex || reader.read(segment, index, link) ? 0 : index;
     }
 
     /** Reads the entry before; false if it is damaged as well. */
     private boolean setLink(final LogSegment segment, final long index)
     {
-        if (index == segment.firstIndex())
+        if (index == segment.firstIndex)
         {
-            segment.before(link);
+            link.set(segment.before);
             return true;
         }
         return reader.read(segment, index - 1, link);
@@ -84,7 +83,7 @@ final class FrameRepair
     {
         final DirectBuffer source = run.buffer();
         int at = run.frameOffset();
-        while (at < run.limit() && link.index() < segment.lastIndex())
+        while (at < run.limit() && link.index() < segment.lastIndex)
         {
             if (!link.isFollowedBy(source, at))
             {
@@ -98,12 +97,11 @@ final class FrameRepair
 
     private boolean fitsBehind(final LogSegment segment, final LogSegment next, final int end)
     {
-        if (link.index() == segment.lastIndex())
+        if (link.index() == segment.lastIndex)
         {
-            next.before(before);
-            return end == segment.end() && before.isSame(link);
+            return end == segment.end && next.before.isSame(link);
         }
-        return end < segment.end() && (!reader.isEntry(segment, end, link.index() + 1) || reader.follows(link, end));
+        return end < segment.end && (!reader.isEntry(segment, end, link.index() + 1) || reader.follows(link, end));
     }
 
     private void store(
@@ -115,17 +113,16 @@ final class FrameRepair
             // behind the last frame, where a start expects zeros.
             final int end = position + length;
             final int from = position - position % StorageFile.PAGE_LENGTH;
-            final int to = end == segment.end() ? segment.length : BitUtil.align(end, StorageFile.PAGE_LENGTH);
+            final int to = end == segment.end ? segment.length : BitUtil.align(end, StorageFile.PAGE_LENGTH);
             final byte[] pages = new byte[to - from];
             file.read(from, ByteBuffer.wrap(pages, 0, position - from));
             source.getBytes(offset, pages, position - from, length);
-            file.read(end, ByteBuffer.wrap(pages, end - from, Math.min(to, segment.end()) - end));
+            file.read(end, ByteBuffer.wrap(pages, end - from, Math.min(to, segment.end) - end));
             file.write(from, pages, 0, pages.length);
             // The scrub reports a damaged header as damage of the first entry.
             if (null != SegmentHeader.fault(crc, file.head()))
             {
-                segment.before(before);
-                HeaderRepair.write(file, segment.sequence, logId, before);
+                HeaderRepair.write(file, segment.sequence, logId, segment.before);
             }
             file.force();
         }

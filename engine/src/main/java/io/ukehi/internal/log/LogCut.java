@@ -72,7 +72,7 @@ final class LogCut
     private LogSegment shorten(final int keep, final long index)
     {
         final LogSegment segment = chain.get(keep);
-        if (!segment.isWritable())
+        if (!segment.isWritable)
         {
             CoverageMark.CUT_INTO_SEALED_SEGMENT.hit();
             segment.attach(storage.open(segment.file().name(), config.writableMapping()), true).close();
@@ -97,7 +97,7 @@ final class LogCut
         final LogSegment segment = sync.replace(older, index - 1);
         chain.replaceLast(segment);
         older.file().close();
-        sync.goOnIn(segment, segment.end(), index - 1, false);
+        sync.goOnIn(segment, segment.end, index - 1, false);
         return segment;
     }
 
@@ -122,9 +122,9 @@ final class LogCut
 
     private void setTail(final LogSegment segment, final long index)
     {
-        if (index < segment.firstIndex())
+        if (index < segment.firstIndex)
         {
-            segment.before(tail);
+            tail.set(segment.before);
         }
         else
         {
@@ -141,13 +141,13 @@ final class LogCut
         sync.whileResting(() ->
         {
             reads.reset();
-            if (tail.index() >= chain.first().firstIndex())
+            if (tail.index() >= chain.first().firstIndex)
             {
-                cut(chain.first().firstIndex());
+                cut(chain.first().firstIndex);
             }
             tail.set(index, term, token, clusterTimeNs, frameCrc);
-            final LogSegment segment = chain.active();
-            segment.begin(tail, segment.basePosition());
+            final LogSegment segment = chain.active;
+            segment.begin(tail, segment.basePosition);
             SegmentHeader.put(
                 crc, segment.buffer(), segment.sequence, config.logId, index + 1, tail, segment.length);
             terms.reset(index, term);

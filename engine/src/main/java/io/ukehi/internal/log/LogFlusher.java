@@ -65,8 +65,7 @@ public final class LogFlusher implements Agent
         }
         try
         {
-            return (isBatching ? flush() : 0) + supply.doWork(writer.sequence()) +
-                scrub.doWork(supply.heldFrom());
+            return (isBatching ? flush() : 0) + supply.doWork(writer.sequence) + scrub.doWork(supply.heldFrom);
         }
         catch (final Throwable thrown)
         {

@@ -55,7 +55,7 @@ final class LogGap
      */
     void beforeFrame(final DirectBuffer source, final int offset)
     {
-        if (null != detached && !detached.admits(chain.active(), source, offset))
+        if (null != detached && !detached.admits(chain.active, source, offset))
         {
             setAside();
         }
@@ -74,13 +74,13 @@ final class LogGap
         CoverageMark.JOINED_BEHIND_DAMAGE.hit();
         sync.whileResting(() ->
         {
-            for (final LogSegment segment : detached.follow(chain.active(), tail, terms))
+            for (final LogSegment segment : detached.follow(chain.active, tail, terms))
             {
                 chain.add(segment);
             }
             goOnBehind();
         });
-        if (null != detached && !detached.hasNextGap(chain.active(), tail))
+        if (null != detached && !detached.hasNextGap(chain.active, tail))
         {
             setAside();
         }
@@ -90,12 +90,12 @@ final class LogGap
     /** These entries were durable once. What is read now may only be in memory, so it is written again. */
     private void goOnBehind()
     {
-        final LogSegment active = chain.active();
-        if (!active.isWritable())
+        final LogSegment active = chain.active;
+        if (!active.isWritable)
         {
             active.attach(storage.open(active.file().name(), config.writableMapping()), true).close();
         }
-        active.file().write(SegmentHeader.LENGTH, active.end() - SegmentHeader.LENGTH);
+        active.file().write(SegmentHeader.LENGTH, active.end - SegmentHeader.LENGTH);
         if (detached.isComplete(active))
         {
             active.clearRest();
@@ -128,7 +128,7 @@ final class LogGap
         CoverageMark.DETACHED_SET_ASIDE.hit();
         sync.whileResting(() ->
         {
-            final LogSegment active = chain.active();
+            final LogSegment active = chain.active;
             supply.reset(active.sequence + 1);
             detached.setAside(active);
             detached = null;

@@ -41,14 +41,14 @@ final class LogReads
     int read(final long fromIndex, final long toIndex, final int maxBytes, final LogCursor cursor)
     {
         final LogSegment segment = chain.holding(fromIndex);
-        final long last = Math.min(toIndex, segment.lastIndex());
+        final long last = Math.min(toIndex, segment.lastIndex);
         if (segment.isOlder())
         {
             return readOlder(segment, fromIndex, last, maxBytes, cursor);
         }
-        final int continuedAt = cursor.isContinuedBy(segment, chain.generation(), fromIndex) ?
+        final int continuedAt = cursor.isContinuedBy(segment, chain.generation, fromIndex) ?
             cursor.nextPosition() : -1;
-        return segment.isWritable() ?
+        return segment.isWritable ?
             readStored(segment, fromIndex, last, maxBytes, continuedAt, cursor) :
             readSealed(segment, fromIndex, last, maxBytes, continuedAt, cursor);
     }
@@ -64,9 +64,9 @@ final class LogReads
         final int begin = continuedAt >= 0 ? continuedAt : segment.positionOf(fromIndex);
         int end;
         long index;
-        if (toIndex == segment.lastIndex() && segment.end() - begin <= maxBytes)
+        if (toIndex == segment.lastIndex && segment.end - begin <= maxBytes)
         {
-            end = segment.end();
+            end = segment.end;
             index = toIndex + 1;
         }
         else
@@ -85,7 +85,7 @@ final class LogReads
             }
         }
         cursor.wrap(segment.buffer(), begin, end - begin, (int)(index - fromIndex));
-        cursor.remember(segment, chain.generation(), index, end);
+        cursor.remember(segment, chain.generation, index, end);
         return end - begin;
     }
 
@@ -106,7 +106,7 @@ final class LogReads
             return Refusal.DAMAGED.code;
         }
         cursor.wrap(cursor.room(0), 0, sealedReader.end, sealedReader.count);
-        cursor.remember(segment, chain.generation(), fromIndex + sealedReader.count, end);
+        cursor.remember(segment, chain.generation, fromIndex + sealedReader.count, end);
         return sealedReader.end;
     }
 
@@ -117,7 +117,7 @@ final class LogReads
         {
             failedIndex = index;
             damagedIndex = index;
-            while (damagedIndex > segment.firstIndex() && !sealedReader.read(segment, damagedIndex - 1, link))
+            while (damagedIndex > segment.firstIndex && !sealedReader.read(segment, damagedIndex - 1, link))
             {
                 damagedIndex = Math.min(damagedIndex - 1, sealedReader.damagedIndex);
             }
@@ -136,7 +136,7 @@ final class LogReads
         final int length = segment.older.read(fromIndex, toIndex, maxBytes, cursor);
         if (0 == length)
         {
-            damagedIndex = segment.older.damagedIndex();
+            damagedIndex = segment.older.damagedIndex;
             return Refusal.DAMAGED.code;
         }
         return length;
@@ -157,10 +157,9 @@ final class LogReads
      */
     int frameCrcAt(final long index)
     {
-        if (index < chain.first().firstIndex())
+        if (index < chain.first().firstIndex)
         {
-            chain.first().before(link);
-            return link.crc();
+            return chain.first().before.crc();
         }
         final LogSegment segment = chain.holding(index);
         if (segment.isOlder())
@@ -168,7 +167,7 @@ final class LogReads
             hold(segment);
             return segment.older.frameCrcAt(index);
         }
-        if (segment.isWritable())
+        if (segment.isWritable)
         {
             return EntryFrame.crc(segment.buffer(), segment.positionOf(index));
         }
@@ -183,7 +182,7 @@ final class LogReads
     /** First damaged entry that a read or the scrub has found; 0 if there is none. */
     long damagedIndex()
     {
-        final long found = scrub.damagedIndex();
+        final long found = scrub.damagedIndex;
         return 0 == damagedIndex || (0 != found && found < damagedIndex) ? found : damagedIndex;
     }
 
@@ -208,14 +207,14 @@ final class LogReads
     /** Files of the earlier implementation are never written to. The next start deals with their damage. */
     private boolean isRepairable(final long index)
     {
-        return index >= chain.first().firstIndex() && index < chain.active().firstIndex() &&
-            !chain.holding(index).isWritable() && !chain.holding(index).isOlder();
+        return index >= chain.first().firstIndex && index < chain.active.firstIndex &&
+            !chain.holding(index).isWritable && !chain.holding(index).isOlder();
     }
 
     /** The oldest entries were removed, so damage to them no longer matters. */
     void onPurged()
     {
-        if (damagedIndex() < chain.first().firstIndex())
+        if (damagedIndex() < chain.first().firstIndex)
         {
             forgetDamage();
         }

@@ -153,7 +153,7 @@ final class LogRecovery
             supply = new SegmentSupply(storage, config, clock, nextSequence);
             rewriteSealed();
             openNewest();
-            report = new RecoveryReport(segments.getFirst().firstIndex(), tail.index(), commitIndex, segments.size(),
+            report = new RecoveryReport(segments.getFirst().firstIndex, tail.index(), commitIndex, segments.size(),
                 tornBytes, isClosedClean, isSameBoot, doubt.doubtfulTo(), doubt.term(), doubt.reason(),
                 fault, setAside);
         }
@@ -161,7 +161,7 @@ final class LogRecovery
         segmentsFile.store(
             null == detached ? segments.getLast().sequence : files.nextSequence() - 1, config.bootId,
             Durability.ASYNC == config.durability);
-        supply.segmentsFile(segmentsFile);
+        supply.segmentsFile = segmentsFile;
     }
 
     /** Records durably which acknowledged entries may be lost, before anything is changed. */
@@ -247,7 +247,7 @@ final class LogRecovery
             return;
         }
         final LogSegment newest = segments.getLast();
-        newest.next(null);
+        newest.next = null;
         if (newest.isOlder())
         {
             goOnBehindOlder(newest);
@@ -283,8 +283,8 @@ final class LogRecovery
         }
         else
         {
-            final LogSegment next = addFresh(newest.basePosition() + newest.length);
-            newest.next(next);
+            final LogSegment next = addFresh(newest.basePosition + newest.length);
+            newest.next = next;
         }
     }
 
@@ -293,7 +293,7 @@ final class LogRecovery
         final LogSegment segment = supply.prepareNow();
         segments.add(segment);
         segment.begin(tail, basePosition);
-        SegmentHeader.put(new Crc32c(), segment.buffer(), segment.sequence, config.logId, segment.firstIndex(),
+        SegmentHeader.put(new Crc32c(), segment.buffer(), segment.sequence, config.logId, segment.firstIndex,
             tail, segment.length);
         segment.file().write(0, SegmentHeader.LENGTH);
         return segment;
@@ -308,9 +308,9 @@ final class LogRecovery
         final DurableMark note = new DurableMark();
         final int vouchedTo =
             note.read(newest.buffer()) && files.isForced() && !isRepairUnsure ? note.durablePosition() : 0;
-        final int from = Math.min(newest.end(), Math.max(vouchedTo, SegmentHeader.LENGTH));
+        final int from = Math.min(newest.end, Math.max(vouchedTo, SegmentHeader.LENGTH));
         newest.file().write(0, SegmentHeader.LENGTH);
-        newest.file().write(from, newest.end() - from);
+        newest.file().write(from, newest.end - from);
     }
 
     /**
@@ -327,7 +327,7 @@ final class LogRecovery
             {
                 try (StorageFile file = storage.open(segment.file().name(), Storage.Mapping.PRIVATE))
                 {
-                    file.write(0, segment.end());
+                    file.write(0, segment.end);
                 }
             }
         }
@@ -366,7 +366,7 @@ final class LogRecovery
         final boolean isKept = null != detached && note.read(newest.buffer());
         return mark.put(newest.buffer(), config.markFlags(),
             isKept ? Math.max(tail.index(), note.durableIndex()) : tail.index(),
-            isKept ? Math.max(newest.end(), note.durablePosition()) : newest.end(),
+            isKept ? Math.max(newest.end, note.durablePosition()) : newest.end,
             knownCommitIndex(), config.bootId);
     }
 

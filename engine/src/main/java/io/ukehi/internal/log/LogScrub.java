@@ -32,8 +32,10 @@ final class LogScrub implements AutoCloseable
     private final long sliceNs;
     /** Set by the duty cycle, and set to null when the scrub has read it. */
     private volatile LogSegment segment;
-    private volatile long damagedIndex;
-    private volatile long checkedBytes;
+    /** First entry found damaged; 0 if there is none. */
+    volatile long damagedIndex;
+    /** Bytes of intact frames that were read so far. */
+    volatile long checkedBytes;
     // Of the flusher's thread.
     private final FileWindow window = new FileWindow();
     private StorageFile file;
@@ -66,7 +68,7 @@ final class LogScrub implements AutoCloseable
         for (int i = 0; i < chain.count() && null == next; i++)
         {
             final LogSegment candidate = chain.get(i);
-            next = !candidate.isWritable() && candidate.sequence > lastSequence ? candidate : null;
+            next = !candidate.isWritable && candidate.sequence > lastSequence ? candidate : null;
         }
         lastSequence = null == next ? -1 : next.sequence;
         segment = next;
@@ -116,13 +118,13 @@ final class LogScrub implements AutoCloseable
         {
             older = new OlderFrame(WalFormat.of(file, current.sequence), file.buffer());
             position = OlderFrame.FILE_HEADER_LENGTH;
-            current.before(tail);
+            tail.set(current.before);
             return true;
         }
         position = SegmentHeader.LENGTH;
         if (null != SegmentHeader.fault(crc, file.head()))
         {
-            tail.set(current.firstIndex() - 1, 0, 0, 0, 0);
+            tail.set(current.firstIndex - 1, 0, 0, 0, 0);
             onDamage();
             return true;
         }
@@ -134,7 +136,7 @@ final class LogScrub implements AutoCloseable
     {
         final int sliceEnd = position + SLICE_LENGTH;
         final int from = position;
-        while (null != file && position < sliceEnd && position < current.end())
+        while (null != file && position < sliceEnd && position < current.end)
         {
             final int length = null == older ? frameLength(current) : recordLength();
             if (0 == length)
@@ -145,7 +147,7 @@ final class LogScrub implements AutoCloseable
             position += length;
         }
         checkedBytes += position - from;
-        if (position >= current.end())
+        if (position >= current.end)
         {
             end();
         }
@@ -154,7 +156,7 @@ final class LogScrub implements AutoCloseable
     /** Moves the tail to the next frame, and returns its length; 0 if it is damaged. */
     private int frameLength(final LogSegment current)
     {
-        final int at = window.seekFrame(crc, position, current.end());
+        final int at = window.seekFrame(crc, position, current.end);
         if (at < 0 || !tail.isFollowedBy(window.buffer, at))
         {
             return 0;
@@ -195,23 +197,11 @@ final class LogScrub implements AutoCloseable
         lastSequence = -1;
     }
 
-    /** First entry found damaged; 0 if there is none. Any thread. */
-    long damagedIndex()
-    {
-        return damagedIndex;
-    }
-
     /** For the duty cycle: the damage is repaired, so the scrub continues. */
     void onRepaired()
     {
         lastSequence = -1;
         damagedIndex = 0;
-    }
-
-    /** Bytes of intact frames that were read so far. Any thread. */
-    long checkedBytes()
-    {
-        return checkedBytes;
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * One file of the log: header, frames, zeros. It remembers the position of every 1024th entry. Readers usually continue
  * after their last entry, so they rarely search; a search walks over the frames between.
  * <p>
- * Only the duty-cycle thread writes it. Bytes before {@link #end()} do not change until a cut, so the flusher may read
+ * Only the duty-cycle thread writes it. Bytes before {@link #end} do not change until a cut, so the flusher may read
  * them when they were handed over. No other thread reads the bytes after it.
  */
 final class LogSegment
@@ -27,18 +27,24 @@ final class LogSegment
     final int length;
     /** Null unless the file has a format of the earlier implementation. */
     final OlderRecords older;
+    /** The entry before the first. */
+    final LogTail before = new LogTail();
+    /** The next segment. The duty-cycle thread sets it before it submits entries there, and the writer reads it. */
+    volatile LogSegment next;
+
+    // Only the methods of this class change these.
+    boolean isWritable;
+    long firstIndex;
+    /** Index of the last entry, {@code firstIndex - 1} if there is none. */
+    long lastIndex;
+    /** Position for the next frame. */
+    int end;
+    /** Position of the segment's first byte in the whole log. Only for comparisons, while the log is open. */
+    long basePosition;
+
     private StorageFile file;
     private UnsafeBuffer buffer;
-    private boolean isWritable;
-    private int[] positions;
-    private long firstIndex;
-    private long lastIndex;
-    private int end;
-    private long basePosition;
-    /** The entry before the first. */
-    private final LogTail before = new LogTail();
-    /** The next segment. The duty-cycle thread sets it before it submits entries there, and the writer reads it. */
-    private volatile LogSegment next;
+    private int[] positions = new int[INITIAL_POSITIONS];
 
     LogSegment(final long sequence, final StorageFile file, final boolean isWritable)
     {
@@ -51,7 +57,6 @@ final class LogSegment
         this.sequence = sequence;
         this.older = older;
         this.length = file.length();
-        this.positions = new int[INITIAL_POSITIONS];
         attach(file, isWritable);
     }
 
@@ -72,12 +77,6 @@ final class LogSegment
         end = null == older ? SegmentHeader.LENGTH : OlderFrame.FILE_HEADER_LENGTH;
     }
 
-    /** Sets a tail to the entry before the first. */
-    void before(final LogTail tail)
-    {
-        tail.set(before);
-    }
-
     /** Replaces the file's mapping by another one with the same bytes. Returns the old one, which the caller closes. */
     StorageFile attach(final StorageFile newFile, final boolean writable)
     {
@@ -89,7 +88,7 @@ final class LogSegment
         return old;
     }
 
-    /** Counts a frame that was put at {@link #end()}. */
+    /** Counts a frame that was put at {@link #end}. */
     void onAppended(final int alignedLength)
     {
         lastIndex++;
@@ -106,7 +105,7 @@ final class LogSegment
         end += alignedLength;
     }
 
-    /** Position of an entry's frame; {@link #end()} for the one after the last. */
+    /** Position of an entry's frame; {@link #end} for the one after the last. */
     int positionOf(final long index)
     {
         Invariant.check(index >= firstIndex && index <= lastIndex + 1, "an index of this segment", index, firstIndex);
@@ -151,7 +150,7 @@ final class LogSegment
         return oldEnd - end;
     }
 
-    /** Overwrites what follows {@link #end()} with zeros, also in the file. Returns the number of bytes. */
+    /** Overwrites what follows {@link #end} with zeros, also in the file. Returns the number of bytes. */
     int clearRest()
     {
         final int used = usedBehindEnd();
@@ -160,7 +159,7 @@ final class LogSegment
         return used;
     }
 
-    /** Number of bytes from {@link #end()} to the last one that is not zero. */
+    /** Number of bytes from {@link #end} to the last one that is not zero. */
     int usedBehindEnd()
     {
         final UnsafeBuffer bytes = buffer();
@@ -189,46 +188,8 @@ final class LogSegment
         return null != older;
     }
 
-    boolean isWritable()
-    {
-        return isWritable;
-    }
-
-    long firstIndex()
-    {
-        return firstIndex;
-    }
-
-    /** Index of the last entry, {@code firstIndex() - 1} if there is none. */
-    long lastIndex()
-    {
-        return lastIndex;
-    }
-
-    /** Position for the next frame. */
-    int end()
-    {
-        return end;
-    }
-
     int remaining()
     {
         return length - end;
-    }
-
-    /** Position of the segment's first byte in the whole log. Only for comparisons, while the log is open. */
-    long basePosition()
-    {
-        return basePosition;
-    }
-
-    LogSegment next()
-    {
-        return next;
-    }
-
-    void next(final LogSegment segment)
-    {
-        next = segment;
     }
 }

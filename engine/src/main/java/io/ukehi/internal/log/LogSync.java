@@ -43,7 +43,7 @@ final class LogSync
         this.chain = chain;
         this.tail = recovered.tail;
         this.supply = recovered.supply;
-        this.unforcedFrom = chain.active().sequence;
+        this.unforcedFrom = chain.active.sequence;
         this.commitIndex = recovered.report.commitIndex();
         this.writer = new SegmentWriter(mark, config, clock);
         this.flusher = new LogFlusher(
@@ -83,7 +83,7 @@ final class LogSync
         {
             return 0;
         }
-        final boolean isPreparationDue = supply.onUsed(chain.active().end());
+        final boolean isPreparationDue = supply.onUsed(chain.active.end);
         if (Durability.BATCH != durability)
         {
             write();
@@ -133,7 +133,7 @@ final class LogSync
     /** While the flusher rests: writing continues at the end of the active segment. */
     void goOn(final boolean isHeaderDue)
     {
-        goOnIn(chain.active(), chain.active().end(), tail.index(), isHeaderDue);
+        goOnIn(chain.active, chain.active.end, tail.index(), isHeaderDue);
         onDurable();
     }
 
@@ -146,7 +146,7 @@ final class LogSync
     /** As {@link #goOn}, if damage and perhaps intact entries follow the end of the active segment. */
     void goOnBeforeDamage()
     {
-        writer.resetBeforeDamage(chain.active(), chain.active().end(), tail.index());
+        writer.resetBeforeDamage(chain.active, chain.active.end, tail.index());
         onDurable();
     }
 
@@ -168,7 +168,7 @@ final class LogSync
     /** While the flusher rests: everything up to the log's end is durable. */
     void onDurable()
     {
-        supply.onUsed(chain.active().end());
+        supply.onUsed(chain.active.end);
         queue.reset(chain.position(), tail.index());
     }
 
@@ -183,7 +183,7 @@ final class LogSync
     {
         for (int i = 0; i < chain.count() - 1; i++)
         {
-            if (chain.get(i).isWritable())
+            if (chain.get(i).isWritable)
             {
                 supply.seal(chain.get(i));
             }
@@ -199,9 +199,9 @@ final class LogSync
         {
             forceUnforced();
         }
-        chain.active().file().clearRest();
+        chain.active.file().clearRest();
         writer.forceMark(DurableMark.CLEAN, commitIndex);
-        supply.onClosed(chain.active());
+        supply.onClosed(chain.active);
     }
 
     /** With {@code ASYNC} nothing was forced since the log was opened, neither segments nor names. This does it. */

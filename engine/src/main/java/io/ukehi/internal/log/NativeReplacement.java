@@ -2,7 +2,6 @@ package io.ukehi.internal.log;
 
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.segment.DurableMark;
-import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;
@@ -82,12 +81,10 @@ final class NativeReplacement
         try (StorageFile file = storage.create(name, length(), Storage.Mapping.PRIVATE))
         {
             file.allocate(file.length());
-            final LogTail before = new LogTail();
-            source.before(before);
             SegmentHeader.put(new Crc32c(), file.buffer(), source.sequence, config.logId,
-                source.firstIndex(), before, file.length());
+                source.firstIndex, source.before, file.length());
             int end = SegmentHeader.LENGTH;
-            for (long index = source.firstIndex(); index <= lastIndex; index += cursor.count())
+            for (long index = source.firstIndex; index <= lastIndex; index += cursor.count())
             {
                 final int length = read(index);
                 file.buffer().putBytes(end, cursor.buffer(), cursor.offset(), length);
@@ -105,7 +102,7 @@ final class NativeReplacement
         final int length = source.older.read(index, lastIndex, RUN_LENGTH, cursor);
         if (0 == length)
         {
-            throw new StorageException("entry " + source.older.damagedIndex() + " in " + source.file().name() +
+            throw new StorageException("entry " + source.older.damagedIndex + " in " + source.file().name() +
                 " is damaged");
         }
         return length;
@@ -114,7 +111,7 @@ final class NativeReplacement
     private int length()
     {
         long length = SegmentHeader.LENGTH;
-        for (long index = source.firstIndex(); index <= lastIndex; index += cursor.count())
+        for (long index = source.firstIndex; index <= lastIndex; index += cursor.count())
         {
             length += read(index);
         }
@@ -130,12 +127,10 @@ final class NativeReplacement
     {
         final LogSegment segment = new LogSegment(
             source.sequence, storage.open(name, config.writableMapping()), true);
-        final LogTail before = new LogTail();
-        source.before(before);
-        segment.begin(before, source.basePosition());
-        for (long index = source.firstIndex(); index <= lastIndex; index++)
+        segment.begin(source.before, source.basePosition);
+        for (long index = source.firstIndex; index <= lastIndex; index++)
         {
-            segment.onAppended(segment.after(segment.end()) - segment.end());
+            segment.onAppended(segment.after(segment.end) - segment.end);
         }
         return segment;
     }

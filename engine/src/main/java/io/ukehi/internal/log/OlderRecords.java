@@ -44,7 +44,8 @@ final class OlderRecords
     // The current record, and the checksum of the frame before it.
     private int position;
     private int crcBefore;
-    private long damagedIndex;
+    /** The damaged entry at which the last read failed. */
+    long damagedIndex;
 
     OlderRecords(final WalFormat format, final StorageFile file)
     {
@@ -83,7 +84,7 @@ final class OlderRecords
      * @param fromIndex first entry wanted, one of this segment.
      * @param toIndex   last entry wanted, of this segment.
      * @param maxBytes  limit of the run's length; the first entry may exceed it.
-     * @return its length in bytes; 0 if the first entry cannot be read because {@link #damagedIndex()} is damaged.
+     * @return its length in bytes; 0 if the first entry cannot be read because {@link #damagedIndex} is damaged.
      */
     int read(final long fromIndex, final long toIndex, final int maxBytes, final LogCursor cursor)
     {
@@ -115,12 +116,6 @@ final class OlderRecords
             throw new StorageException("entry " + damagedIndex + ", in a segment of an earlier format, is damaged");
         }
         return crcBefore;
-    }
-
-    /** The damaged entry at which the last read failed. */
-    long damagedIndex()
-    {
-        return damagedIndex;
     }
 
     /** Goes to an entry, or to the end. Returns false if an entry before it is damaged. */

@@ -53,7 +53,7 @@ final class SealedReader
         {
             return -1;
         }
-        final int rest = segment.end() - begin;
+        final int rest = segment.end - begin;
         int loaded = Math.min(rest, Math.max(EntryFrame.HEADER_LENGTH, Math.min(maxBytes, MAX_RUN_LENGTH)));
         UnsafeBuffer run = load(segment, begin, loaded, cursor);
         final int firstLength = EntryFrame.length(run, 0);
@@ -115,7 +115,7 @@ final class SealedReader
             final int header = window.seek(position, EntryFrame.HEADER_LENGTH);
             final int length = EntryFrame.length(window.buffer, header);
             if (EntryFrame.index(window.buffer, header) != at || length < EntryFrame.HEADER_LENGTH ||
-                length > segment.end() - position - EntryFrame.HEADER_LENGTH)
+                length > segment.end - position - EntryFrame.HEADER_LENGTH)
             {
                 damagedIndex = firstDamaged(segment, index);
                 return -1;
@@ -140,7 +140,7 @@ final class SealedReader
     /** Whether there is an intact entry with this index at a position. */
     boolean isEntry(final LogSegment segment, final int position, final long index)
     {
-        final int at = window.seekFrame(crc, position, segment.end());
+        final int at = window.seekFrame(crc, position, segment.end);
         return at >= 0 && EntryFrame.index(window.buffer, at) == index;
     }
 

@@ -10,19 +10,15 @@ import org.agrona.CloseHelper;
 final class SegmentChain
 {
     private final List<LogSegment> segments;
-    private LogSegment active;
+    /** The last segment. Only this class sets it. */
+    LogSegment active;
     /** Changes whenever entries may have moved to other memory. */
-    private long generation;
+    long generation;
 
     SegmentChain(final List<LogSegment> recovered)
     {
         segments = recovered;
         active = recovered.getLast();
-    }
-
-    LogSegment active()
-    {
-        return active;
     }
 
     LogSegment first()
@@ -41,11 +37,6 @@ final class SegmentChain
         return segments.size();
     }
 
-    long generation()
-    {
-        return generation;
-    }
-
     /** Entries may have moved to other memory. */
     void onChanged()
     {
@@ -55,12 +46,12 @@ final class SegmentChain
     /** End of what was appended, as a position in the log as a whole. */
     long position()
     {
-        return active.basePosition() + active.end();
+        return active.basePosition + active.end;
     }
 
     LogSegment holding(final long index)
     {
-        return index >= active.firstIndex() ? active : segments.get(placeOf(index));
+        return index >= active.firstIndex ? active : segments.get(placeOf(index));
     }
 
     /** The place of the segment that contains an entry. */
@@ -71,7 +62,7 @@ final class SegmentChain
         while (low < high)
         {
             final int middle = (low + high + 1) >>> 1;
-            if (segments.get(middle).firstIndex() <= index)
+            if (segments.get(middle).firstIndex <= index)
             {
                 low = middle;
             }
@@ -95,7 +86,7 @@ final class SegmentChain
     {
         final LogSegment last = segments.removeLast();
         active = segments.getLast();
-        active.next(null);
+        active.next = null;
         return last;
     }
 

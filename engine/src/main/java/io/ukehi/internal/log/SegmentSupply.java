@@ -46,17 +46,19 @@ final class SegmentSupply implements AutoCloseable
         new OneToOneConcurrentArrayQueue<>(QUEUE_CAPACITY);
     private final OneToOneConcurrentArrayQueue<LogSegment> toDelete =
         new OneToOneConcurrentArrayQueue<>(QUEUE_CAPACITY);
-    /** Null during recovery, which writes the record at its end. */
-    private SegmentsFile segmentsFile;
+    /** Records each new segment before it is used; closed here. Null until recovery has written it, at its end. */
+    SegmentsFile segmentsFile;
+    /** Whether no segment is prepared because the disk is full. Read by the duty cycle. */
+    volatile boolean isFull;
+    /** For the flusher: files of earlier segments are deleted or reused. */
+    long heldFrom;
     private volatile LogSegment ready;
-    private volatile boolean isFull;
     /** Used bytes of the active segment. Written by the duty cycle. */
     private volatile int usedLength;
     /** Prepared bytes of the next segment. Written by the flusher. */
     private volatile int preparedLength;
     private StorageFile preparing;
     private long nextSequence;
-    private long heldFrom;
     private long fullNs;
 
     SegmentSupply(final Storage storage, final LogConfig config, final NanoClock clock, final long nextSequence)
@@ -66,12 +68,6 @@ final class SegmentSupply implements AutoCloseable
         this.clock = clock;
         this.spares = new SpareSegments(storage, config);
         this.nextSequence = nextSequence;
-    }
-
-    /** From now on records each new segment before it is used. Closes the file at the end. */
-    void segmentsFile(final SegmentsFile file)
-    {
-        segmentsFile = file;
     }
 
     /** The duty cycle takes the prepared segment. Null if none is ready; the flusher then prepares it at full speed. */
@@ -102,12 +98,6 @@ final class SegmentSupply implements AutoCloseable
     private boolean isPreparationDue()
     {
         return preparedLength <= (long)PACE * usedLength;
-    }
-
-    /** For the duty cycle: whether no segment is prepared because the disk is full. */
-    boolean isFull()
-    {
-        return isFull;
     }
 
     /**
@@ -169,12 +159,6 @@ final class SegmentSupply implements AutoCloseable
         spares.giveUp(segment);
         heldFrom = segment.sequence + 1;
         return 1;
-    }
-
-    /** For the flusher: files of earlier segments are deleted or reused. */
-    long heldFrom()
-    {
-        return heldFrom;
     }
 
     private int sealOne(final long writtenTo)

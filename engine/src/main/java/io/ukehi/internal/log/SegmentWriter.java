@@ -35,7 +35,7 @@ final class SegmentWriter
     private int vouchedPosition;
     private long vouchedIndex;
     /** Sequence of {@link #segment}, for other threads. All earlier segments are completely in their files. */
-    private volatile long sequence;
+    volatile long sequence;
 
     SegmentWriter(final DurableMark mark, final LogConfig config, final NanoClock clock)
     {
@@ -83,8 +83,8 @@ final class SegmentWriter
     /** Makes everything up to a position durable, the end of the entry with this index. */
     void writeTo(final long position, final long index, final long commitIndex)
     {
-        LogSegment next = segment.next();
-        while (null != next && position > next.basePosition())
+        LogSegment next = segment.next;
+        while (null != next && position > next.basePosition)
         {
             CoverageMark.FLUSH_ACROSS_SEGMENTS.hit();
             finish(commitIndex);
@@ -93,9 +93,9 @@ final class SegmentWriter
             offset = SegmentHeader.LENGTH;
             Invariant.check(0 == vouchedPosition, "nothing is left behind in a segment that is full", sequence);
             isHeaderDue = true;
-            next = segment.next();
+            next = segment.next;
         }
-        write((int)(position - segment.basePosition()), index, commitIndex);
+        write((int)(position - segment.basePosition), index, commitIndex);
     }
 
     /**
@@ -105,10 +105,10 @@ final class SegmentWriter
      */
     private void finish(final long commitIndex)
     {
-        final int end = segment.end();
+        final int end = segment.end;
         if (!isForcing)
         {
-            write(end, segment.lastIndex(), commitIndex);
+            write(end, segment.lastIndex, commitIndex);
             return;
         }
         final int rest = segment.length - end;
@@ -119,7 +119,7 @@ final class SegmentWriter
         }
         if (end > offset)
         {
-            write(end, segment.lastIndex(), commitIndex);
+            write(end, segment.lastIndex, commitIndex);
         }
         else if (rest > 0)
         {
@@ -201,10 +201,5 @@ final class SegmentWriter
     {
         putMark(newFlags, commitIndex);
         segment.file().force();
-    }
-
-    long sequence()
-    {
-        return sequence;
     }
 }

@@ -114,7 +114,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     @Override
     public long firstIndex()
     {
-        return chain.first().firstIndex();
+        return chain.first().firstIndex;
     }
 
     @Override
@@ -172,17 +172,17 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
             gap.setAside();
         }
         final int alignedLength = EntryFrame.alignedLength(length);
-        LogSegment active = chain.active();
+        LogSegment active = chain.active;
         if (active.remaining() < alignedLength)
         {
             if (!roll())
             {
-                return supply.isFull() ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
+                return supply.isFull ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
             }
-            active = chain.active();
+            active = chain.active;
         }
         final UnsafeBuffer buffer = active.buffer();
-        final int position = active.end();
+        final int position = active.end;
         final long index = tail.index() + 1;
         EntryFrame.putHeader(buffer, position, length, term, index, token, clusterTimeNs, type, tail.crc());
         buffer.putBytes(position + EntryFrame.HEADER_LENGTH, payload, offset, length);
@@ -241,7 +241,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         while (position < cursor.limit())
         {
             gap.beforeFrame(source, position);
-            if (chain.active().remaining() < EntryFrame.alignedLength(source, position) && !roll())
+            if (chain.active.remaining() < EntryFrame.alignedLength(source, position) && !roll())
             {
                 break;
             }
@@ -254,7 +254,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         }
         if (tail.index() == indexBefore)
         {
-            return supply.isFull() ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
+            return supply.isFull ? Refusal.STORAGE_FULL.code : Refusal.BACK_PRESSURED.code;
         }
         return tail.index();
     }
@@ -265,8 +265,8 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
      */
     private int store(final DirectBuffer source, final int from, final int limit)
     {
-        final LogSegment active = chain.active();
-        final int target = active.end();
+        final LogSegment active = chain.active;
+        final int target = active.end;
         int last;
         int end = from;
         do
@@ -274,7 +274,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
             last = end;
             final int alignedLength = EntryFrame.alignedLength(source, last);
             active.onAppended(alignedLength);
-            terms.onAppend(active.lastIndex(), EntryFrame.term(source, last));
+            terms.onAppend(active.lastIndex, EntryFrame.term(source, last));
             end += alignedLength;
         }
         while (end < limit && !gap.isOpen() && EntryFrame.alignedLength(source, end) <= active.remaining());
@@ -292,7 +292,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     @Override
     public boolean isFull()
     {
-        return supply.isFull();
+        return supply.isFull;
     }
 
     private boolean roll()
@@ -300,15 +300,15 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         final LogSegment next = supply.take();
         if (null == next)
         {
-            (supply.isFull() ? CoverageMark.DISK_FULL : CoverageMark.NO_SEGMENT_READY).hit();
+            (supply.isFull ? CoverageMark.DISK_FULL : CoverageMark.NO_SEGMENT_READY).hit();
             sync.flusher.wake();
             return false;
         }
-        final LogSegment full = chain.active();
-        next.begin(tail, full.basePosition() + full.length);
+        final LogSegment full = chain.active;
+        next.begin(tail, full.basePosition + full.length);
         SegmentHeader.put(
-            crc, next.buffer(), next.sequence, config.logId, next.firstIndex(), tail, next.length);
-        full.next(next);
+            crc, next.buffer(), next.sequence, config.logId, next.firstIndex, tail, next.length);
+        full.next = next;
         supply.seal(full);
         // The flusher has to prepare another segment.
         sync.flusher.wake();
@@ -325,7 +325,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         final long wanted = Math.min(toIndex, tail.index());
         if (fromIndex > wanted)
         {
-            cursor.wrap(chain.active().buffer(), chain.active().end(), 0, 0);
+            cursor.wrap(chain.active.buffer(), chain.active.end, 0, 0);
             return 0;
         }
         return reads.read(fromIndex, wanted, maxBytes, cursor);
@@ -354,7 +354,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     /** Bytes of sealed segments that the scrub has found intact. Any thread. */
     public long scrubbedBytes()
     {
-        return scrub.checkedBytes();
+        return scrub.checkedBytes;
     }
 
     /** After a crash the log is as it was, is cut less far, or has a torn tail. */
@@ -398,7 +398,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     {
         int gone = 0;
         // The flusher no longer uses a segment that is mapped for reading.
-        while (gone < chain.count() - 1 && chain.get(gone).lastIndex() < index && !chain.get(gone).isWritable() &&
+        while (gone < chain.count() - 1 && chain.get(gone).lastIndex < index && !chain.get(gone).isWritable &&
             supply.delete(chain.get(gone)))
         {
             gone++;

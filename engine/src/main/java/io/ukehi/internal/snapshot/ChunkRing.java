@@ -14,10 +14,11 @@ final class ChunkRing
     /** Twice what a leader sends without an answer. */
     private static final int MAX_CHUNKS = 128;
 
+    /** Number of chunks. */
+    final int capacity;
+    final byte[] bytes;
+    final UnsafeBuffer buffer;
     private final int chunkLength;
-    private final int capacity;
-    private final byte[] bytes;
-    private final UnsafeBuffer buffer;
 
     private ChunkRing(final int chunkLength)
     {
@@ -31,22 +32,6 @@ final class ChunkRing
     static ChunkRing of(final int chunkLength, final ChunkRing old)
     {
         return null != old && chunkLength == old.chunkLength ? old : new ChunkRing(chunkLength);
-    }
-
-    /** Number of chunks. */
-    int capacity()
-    {
-        return capacity;
-    }
-
-    byte[] bytes()
-    {
-        return bytes;
-    }
-
-    UnsafeBuffer buffer()
-    {
-        return buffer;
     }
 
     /** Offset of a chunk's header. */

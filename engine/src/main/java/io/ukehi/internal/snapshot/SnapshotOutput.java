@@ -167,7 +167,7 @@ public final class SnapshotOutput implements SnapshotJob
      */
     public MutableDirectBuffer buffer()
     {
-        return ring.buffer();
+        return ring.buffer;
     }
 
     /** Offset of the payload in {@link #buffer()}. */
@@ -187,7 +187,7 @@ public final class SnapshotOutput implements SnapshotJob
     {
         Invariant.check(!isReceived && nextChunk < chunkLimit, "a chunk has room", nextChunk);
         sealedCrc.add(SnapshotChunk.seal(
-            crc, ring.buffer(), ring.offset(nextChunk), payloadLength, index, term, nextChunk));
+            crc, ring.buffer, ring.offset(nextChunk), payloadLength, index, term, nextChunk));
         ring.clearAfter(nextChunk, SnapshotChunk.HEADER_LENGTH + payloadLength);
         onStored();
     }
@@ -205,7 +205,7 @@ public final class SnapshotOutput implements SnapshotJob
         {
             return false;
         }
-        ring.buffer().putBytes(ring.offset(nextChunk), source, offset, length);
+        ring.buffer.putBytes(ring.offset(nextChunk), source, offset, length);
         ring.clearAfter(nextChunk, length);
         onStored();
         return true;
@@ -309,7 +309,7 @@ public final class SnapshotOutput implements SnapshotJob
     /** The duty cycle may reuse the memory of written chunks. */
     private void giveRoom()
     {
-        final int limit = writtenChunks + ring.capacity();
+        final int limit = writtenChunks + ring.capacity;
         chunkLimit = isReceived ? Math.min(limit, manifest.chunkCount()) : limit;
     }
 
@@ -393,12 +393,12 @@ public final class SnapshotOutput implements SnapshotJob
             part = SnapshotPart.create(storage, stem, number, chunkLength);
         }
         final int end = Math.min(to, wanted);
-        part.file().write(part.offset(writtenChunks), ring.bytes(), ring.offset(writtenChunks),
+        part.file().write(part.offset(writtenChunks), ring.bytes, ring.offset(writtenChunks),
             (end - writtenChunks) * chunkLength);
         part.file().force();
         for (int chunk = writtenChunks; chunk < end; chunk++)
         {
-            writtenCrc.add(SnapshotChunk.crc(ring.buffer(), ring.offset(chunk)));
+            writtenCrc.add(SnapshotChunk.crc(ring.buffer, ring.offset(chunk)));
         }
         writtenChunks = end;
         closeIfFull();
