@@ -235,7 +235,7 @@ final class DetachedTail
     }
 
     /** Sets aside everything that is not part of the log. The caller cuts the segment itself. */
-    List<String> setAside(final LogSegment segment)
+    void setAside(final LogSegment segment)
     {
         Invariant.check(segment.isWritable, "the log ends in a segment that is written to", segment.sequence);
         final DamagedFiles aside = new DamagedFiles(storage);
@@ -248,6 +248,5 @@ final class DetachedTail
             aside.rename(name);
         }
         following.clear();
-        return aside.names();
     }
 }

@@ -3,6 +3,7 @@ package io.ukehi.internal.log;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;
@@ -23,6 +24,7 @@ final class LogCut
     private final LogReads reads;
     private final TermIndex terms;
     private final LogTail tail;
+    private final DurableMark mark;
 
     LogCut(
         final Storage storage,
@@ -38,6 +40,7 @@ final class LogCut
         this.supply = recovered.supply;
         this.terms = recovered.terms;
         this.tail = recovered.tail;
+        this.mark = recovered.mark;
         this.sync = sync;
         this.reads = reads;
     }
@@ -49,8 +52,7 @@ final class LogCut
      */
     void truncateFrom(final long index)
     {
-        final long commitIndex = sync.commitIndex();
-        Invariant.check(index > commitIndex, "what is committed stays", index, commitIndex);
+        Invariant.check(index > sync.commitIndex, "what is committed stays", index, sync.commitIndex);
         sync.whileResting(() ->
         {
             reads.reset();
@@ -78,7 +80,7 @@ final class LogCut
             segment.attach(storage.open(segment.file().name(), config.writableMapping()), true).close();
         }
         final int cutAt = segment.positionOf(index);
-        sync.goOnIn(segment, cutAt, index - 1, false);
+        sync.writer.reset(segment, cutAt, index - 1, false);
         sync.forceMark();
         removeAfter(keep);
         segment.file().write(cutAt, segment.cut(index, cutAt));
@@ -94,10 +96,10 @@ final class LogCut
     {
         removeAfter(keep);
         final LogSegment older = chain.get(keep);
-        final LogSegment segment = sync.replace(older, index - 1);
+        final LogSegment segment = NativeReplacement.replace(storage, config, older, index - 1, mark, sync.commitIndex);
         chain.replaceLast(segment);
         older.file().close();
-        sync.goOnIn(segment, segment.end, index - 1, false);
+        sync.writer.reset(segment, segment.end, index - 1, false);
         return segment;
     }
 
@@ -151,7 +153,7 @@ final class LogCut
             SegmentHeader.put(
                 crc, segment.buffer(), segment.sequence, config.logId, index + 1, tail, segment.length);
             terms.reset(index, term);
-            sync.onCommit(index);
+            sync.commitIndex = index;
             sync.goOn(true);
             sync.forceMark();
             chain.onChanged();

@@ -1,6 +1,5 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.storage.Storage;
@@ -14,19 +13,19 @@ import org.agrona.concurrent.NanoClock;
  */
 final class LogSync
 {
+    final FlushQueue queue = new FlushQueue();
+    /** Other classes move it only while the flusher rests. */
+    final SegmentWriter writer;
+    final LogFlusher flusher;
+    /** For the next mark. The flusher reads it, too. */
+    volatile long commitIndex;
     private final Storage storage;
-    private final LogConfig config;
     private final Durability durability;
-    private final DurableMark mark;
     private final SegmentChain chain;
     private final LogTail tail;
     private final SegmentSupply supply;
-    private final FlushQueue queue = new FlushQueue();
-    private final SegmentWriter writer;
-    final LogFlusher flusher;
     /** Sequence of the oldest segment that has been written to since the log was opened. */
     private long unforcedFrom;
-    private volatile long commitIndex;
 
     LogSync(
         final Storage storage,
@@ -37,43 +36,16 @@ final class LogSync
         final LogScrub scrub)
     {
         this.storage = storage;
-        this.config = config;
         this.durability = config.durability;
-        this.mark = recovered.mark;
         this.chain = chain;
         this.tail = recovered.tail;
         this.supply = recovered.supply;
         this.unforcedFrom = chain.active.sequence;
         this.commitIndex = recovered.report.commitIndex();
-        this.writer = new SegmentWriter(mark, config, clock);
+        this.writer = new SegmentWriter(recovered.mark, config, clock);
         this.flusher = new LogFlusher(
             queue, writer, supply, scrub, () -> commitIndex, Durability.BATCH == durability);
         goOn(false);
-    }
-
-    LatencyHistogram forceTimes()
-    {
-        return writer.forceTimes;
-    }
-
-    long durableIndex()
-    {
-        return queue.durableIndex();
-    }
-
-    long commitIndex()
-    {
-        return commitIndex;
-    }
-
-    void onCommit(final long index)
-    {
-        commitIndex = index;
-    }
-
-    void checkFailure()
-    {
-        flusher.checkFailure();
     }
 
     /** Hands over what was appended since the last call. */
@@ -133,14 +105,8 @@ final class LogSync
     /** While the flusher rests: writing continues at the end of the active segment. */
     void goOn(final boolean isHeaderDue)
     {
-        goOnIn(chain.active, chain.active.end, tail.index(), isHeaderDue);
+        writer.reset(chain.active, chain.active.end, tail.index(), isHeaderDue);
         onDurable();
-    }
-
-    /** As {@link #goOn}, for a new active segment of which less is durable. */
-    void goOnIn(final LogSegment segment, final int end, final long index, final boolean isHeaderDue)
-    {
-        writer.reset(segment, end, index, isHeaderDue);
     }
 
     /** As {@link #goOn}, if damage and perhaps intact entries follow the end of the active segment. */
@@ -154,15 +120,6 @@ final class LogSync
     void forceMark()
     {
         writer.forceMark(0, commitIndex);
-    }
-
-    /**
-     * While the flusher rests: replaces the newest segment, which has an older format, by a native one; durable on
-     * return.
-     */
-    LogSegment replace(final LogSegment older, final long lastIndex)
-    {
-        return NativeReplacement.replace(storage, config, older, lastIndex, mark, commitIndex);
     }
 
     /** While the flusher rests: everything up to the log's end is durable. */

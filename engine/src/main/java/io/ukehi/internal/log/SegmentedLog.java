@@ -144,7 +144,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     @Override
     public long durableIndex()
     {
-        return sync.durableIndex();
+        return sync.queue.durableIndex();
     }
 
     @Override
@@ -348,7 +348,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     /** Times that the disk has taken for batches. Any thread. */
     public LatencyHistogram forceTimes()
     {
-        return sync.forceTimes();
+        return sync.writer.forceTimes;
     }
 
     /** Bytes of sealed segments that the scrub has found intact. Any thread. */
@@ -370,13 +370,13 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     @Override
     public void onCommit(final long index)
     {
-        sync.onCommit(index);
+        sync.commitIndex = index;
     }
 
     @Override
     public int flush()
     {
-        sync.checkFailure();
+        sync.flusher.checkFailure();
         final int workCount = supply.adoptSealed();
         if (scrub.isIdle())
         {
@@ -429,14 +429,13 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     {
         if (!isClosed)
         {
-            isClosed = true;
             try
             {
                 sync.finish();
             }
             finally
             {
-                release();
+                abandon();
             }
         }
     }
@@ -447,14 +446,9 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            release();
+            supply.close();
+            scrub.close();
+            chain.close();
         }
-    }
-
-    private void release()
-    {
-        supply.close();
-        scrub.close();
-        chain.close();
     }
 }

@@ -69,16 +69,12 @@ final class SpareSegments
     void giveUp(final LogSegment segment)
     {
         final String name = SegmentFiles.fileName(segment.sequence);
-        if (!isOfUse(segment) || !keep(name))
+        final boolean isOfUse = names.size() < capacity && segment.length == config.segmentLength && !segment.isOlder();
+        if (!isOfUse || !keep(name))
         {
             storage.delete(name);
         }
         storage.forceDirectory();
-    }
-
-    private boolean isOfUse(final LogSegment segment)
-    {
-        return names.size() < capacity && segment.length == config.segmentLength && !segment.isOlder();
     }
 
     private boolean keep(final String name)
