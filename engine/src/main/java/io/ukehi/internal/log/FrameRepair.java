@@ -122,7 +122,7 @@ final class FrameRepair
             // The scrub reports a damaged header as damage of the first entry.
             if (null != SegmentHeader.fault(crc, file.head()))
             {
-                HeaderRepair.write(file, segment.sequence, logId, segment.before);
+                SegmentHeader.rewrite(file, segment.sequence, logId, segment.before);
             }
             file.force();
         }

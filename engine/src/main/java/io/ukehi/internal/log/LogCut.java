@@ -150,8 +150,7 @@ final class LogCut
             tail.set(index, term, token, clusterTimeNs, frameCrc);
             final LogSegment segment = chain.active;
             segment.begin(tail, segment.basePosition);
-            SegmentHeader.put(
-                crc, segment.buffer(), segment.sequence, config.logId, index + 1, tail, segment.length);
+            SegmentHeader.put(crc, segment.buffer(), segment.sequence, config.logId, tail);
             terms.reset(index, term);
             sync.commitIndex = index;
             sync.goOn(true);

@@ -6,6 +6,7 @@ import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.DurableMark;
+import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.RecoveryTable;
 import io.ukehi.internal.segment.SegmentFiles;
@@ -117,14 +118,15 @@ final class LogRecovery
     }
 
     /**
-     * Rebuilds a damaged header, if intact data around it determines it.
+     * Rebuilds a damaged header, durably. If the segment's first frame is intact and continues the log, then the frame,
+     * the file and its name determine every field of the header.
      *
      * @return whether it did. Then the log must be read once more.
      */
     private boolean repairHeader()
     {
         if (CorruptionPolicy.ALERT_AND_CONTINUE != config.corruptionPolicy || null == broken || found.isHeld() ||
-            !HeaderRepair.isPossible(broken, tail))
+            !isOnlyHeaderDamaged(broken))
         {
             return false;
         }
@@ -133,8 +135,23 @@ final class LogRecovery
         {
             raise(doubt);
         }
-        HeaderRepair.repair(storage, config, broken, tail);
+        try (StorageFile file = storage.open(broken.file().name(), Storage.Mapping.PRIVATE))
+        {
+            SegmentHeader.rewrite(file, broken.sequence(), config.logId, tail);
+            file.force();
+        }
         return true;
+    }
+
+    /** Whether a scan has ended at a damaged header, and the segment's first frame is the next entry. */
+    private boolean isOnlyHeaderDamaged(final SegmentScan scan)
+    {
+        final StorageFile file = scan.file();
+        final int available = file.length() - SegmentHeader.LENGTH;
+        return RecoveryCase.BAD_HEADER == scan.ending() && 0 == scan.end() && !scan.format().isOlder() &&
+            available > EntryFrame.HEADER_LENGTH &&
+            EntryFrame.isIntact(new Crc32c(), file.buffer(), SegmentHeader.LENGTH, available) &&
+            tail.isFollowedBy(file.buffer(), SegmentHeader.LENGTH);
     }
 
     private void run(final NanoClock clock, final WalFault fault)
@@ -293,8 +310,7 @@ final class LogRecovery
         final LogSegment segment = supply.prepareNow();
         segments.add(segment);
         segment.begin(tail, basePosition);
-        SegmentHeader.put(new Crc32c(), segment.buffer(), segment.sequence, config.logId, segment.firstIndex,
-            tail, segment.length);
+        SegmentHeader.put(new Crc32c(), segment.buffer(), segment.sequence, config.logId, tail);
         segment.file().write(0, SegmentHeader.LENGTH);
         return segment;
     }

@@ -81,8 +81,7 @@ final class NativeReplacement
         try (StorageFile file = storage.create(name, length(), Storage.Mapping.PRIVATE))
         {
             file.allocate(file.length());
-            SegmentHeader.put(new Crc32c(), file.buffer(), source.sequence, config.logId,
-                source.firstIndex, source.before, file.length());
+            SegmentHeader.put(new Crc32c(), file.buffer(), source.sequence, config.logId, source.before);
             int end = SegmentHeader.LENGTH;
             for (long index = source.firstIndex; index <= lastIndex; index += cursor.count())
             {

@@ -306,8 +306,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         }
         final LogSegment full = chain.active;
         next.begin(tail, full.basePosition + full.length);
-        SegmentHeader.put(
-            crc, next.buffer(), next.sequence, config.logId, next.firstIndex, tail, next.length);
+        SegmentHeader.put(crc, next.buffer(), next.sequence, config.logId, tail);
         full.next = next;
         supply.seal(full);
         // The flusher has to prepare another segment.

@@ -59,27 +59,30 @@ public final class SegmentHeader
     {
     }
 
+    /** Stores the identity of a segment that follows an entry. The buffer is the whole segment. */
     public static void put(
-        final Crc32c crc,
-        final MutableDirectBuffer buffer,
-        final long sequence,
-        final long logId,
-        final long firstIndex,
-        final LogTail before,
-        final int segmentLength)
+        final Crc32c crc, final MutableDirectBuffer buffer, final long sequence, final long logId, final LogTail before)
     {
         buffer.putInt(MAGIC_OFFSET, MAGIC, LITTLE_ENDIAN);
         buffer.putInt(VERSION_OFFSET, VERSION, LITTLE_ENDIAN);
         buffer.putInt(HEADER_LENGTH_OFFSET, LENGTH, LITTLE_ENDIAN);
         buffer.putLong(SEQUENCE_OFFSET, sequence, LITTLE_ENDIAN);
         buffer.putLong(LOG_ID_OFFSET, logId, LITTLE_ENDIAN);
-        buffer.putLong(FIRST_INDEX_OFFSET, firstIndex, LITTLE_ENDIAN);
+        buffer.putLong(FIRST_INDEX_OFFSET, before.index() + 1, LITTLE_ENDIAN);
         buffer.putLong(TERM_BEFORE_OFFSET, before.term(), LITTLE_ENDIAN);
         buffer.putLong(TOKEN_BEFORE_OFFSET, before.token(), LITTLE_ENDIAN);
         buffer.putLong(TIME_BEFORE_OFFSET, before.clusterTimeNs(), LITTLE_ENDIAN);
         buffer.putInt(CRC_BEFORE_OFFSET, before.crc(), LITTLE_ENDIAN);
-        buffer.putInt(SEGMENT_LENGTH_OFFSET, segmentLength, LITTLE_ENDIAN);
+        buffer.putInt(SEGMENT_LENGTH_OFFSET, buffer.capacity(), LITTLE_ENDIAN);
         buffer.putInt(CRC_OFFSET, computeCrc(crc, buffer), LITTLE_ENDIAN);
+    }
+
+    /** Writes a new identity over a damaged one; not durable on return. */
+    public static void rewrite(final StorageFile file, final long sequence, final long logId, final LogTail before)
+    {
+        file.buffer().setMemory(0, SECTOR_LENGTH, (byte)0);
+        put(new Crc32c(), file.buffer(), sequence, logId, before);
+        file.write(0, SECTOR_LENGTH);
     }
 
     private static int computeCrc(final Crc32c crc, final DirectBuffer buffer)

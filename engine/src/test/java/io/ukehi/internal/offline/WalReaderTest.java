@@ -318,7 +318,7 @@ class WalReaderTest
         log.read(61, 61, 1_000, cursor);
         final byte[] segment = new byte[8_192];
         final UnsafeBuffer bytes = new UnsafeBuffer(segment);
-        SegmentHeader.put(new Crc32c(), bytes, 3, 9, 61, before, segment.length);
+        SegmentHeader.put(new Crc32c(), bytes, 3, 9, before);
         bytes.putBytes(SegmentHeader.LENGTH, cursor.buffer(), cursor.offset(), cursor.length());
         mixed.put(SegmentFiles.fileName(3), segment);
         log.abandon();
