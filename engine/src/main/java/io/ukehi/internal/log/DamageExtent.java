@@ -118,7 +118,7 @@ final class DamageExtent
         final DirectBuffer buffer = scan.file().buffer();
         final OlderFrame frame = new OlderFrame(scan.format(), buffer);
         int counted = Math.max(OlderFrame.FILE_HEADER_LENGTH, scan.end());
-        for (int at = counted; at <= buffer.capacity() - OlderFrame.headerLength(); at++)
+        for (int at = counted; at <= buffer.capacity() - OlderFrame.HEADER_LENGTH; at++)
         {
             if (frame.isIntact(at) && frame.index(at) > highest)
             {
@@ -127,6 +127,6 @@ final class DamageExtent
             }
         }
         final int rest = buffer.capacity() - counted;
-        highest += (rest + OlderFrame.headerLength() - 1) / OlderFrame.headerLength();
+        highest += (rest + OlderFrame.HEADER_LENGTH - 1) / OlderFrame.HEADER_LENGTH;
     }
 }

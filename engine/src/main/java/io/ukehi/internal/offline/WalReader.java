@@ -13,7 +13,6 @@ import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.segment.WalEntry;
-import io.ukehi.internal.segment.WalFaults;
 import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.storage.Storage;
@@ -168,12 +167,12 @@ public final class WalReader implements AutoCloseable
         final String name = scan.file().name();
         if (!files.mark().areSoundOrUnwritten(scan.file().head()))
         {
-            faults.add(WalFaults.of(RecoveryCase.BAD_MARK, name, StorageFile.SECTOR_LENGTH, 0,
+            faults.add(new WalFault(RecoveryCase.BAD_MARK, name, StorageFile.SECTOR_LENGTH, 0, null, null,
                 "damaged, or torn by a crash; the other copy counts"));
         }
         if (!SegmentHeader.isRestZero(scan.file().head()))
         {
-            faults.add(WalFaults.of(RecoveryCase.BAD_PADDING, name, 3L * StorageFile.SECTOR_LENGTH, 0,
+            faults.add(new WalFault(RecoveryCase.BAD_PADDING, name, 3L * StorageFile.SECTOR_LENGTH, 0, null, null,
                 "in the segment's header"));
         }
     }

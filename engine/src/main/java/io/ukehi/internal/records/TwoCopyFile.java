@@ -5,7 +5,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.segment.EntryFrame;
-import io.ukehi.internal.segment.WalFaults;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.RecoveryCase;
@@ -149,13 +148,13 @@ final class TwoCopyFile implements AutoCloseable
         final int sound = read();
         if (sound < 2)
         {
-            faults.add(WalFaults.of(unsound, file.name(), offset(isSound(0) ? 1 : 0), 0,
+            faults.add(new WalFault(unsound, file.name(), offset(isSound(0) ? 1 : 0), 0, null, null,
                 1 == sound ? "the other copy counts; the next start writes both again" : loss));
         }
         if (!isRestZero())
         {
-            faults.add(WalFaults.of(
-                RecoveryCase.BAD_PADDING, file.name(), 2L * StorageFile.SECTOR_LENGTH, 0, "behind both copies"));
+            faults.add(new WalFault(RecoveryCase.BAD_PADDING, file.name(), 2L * StorageFile.SECTOR_LENGTH, 0,
+                null, null, "behind both copies"));
         }
         return sound;
     }

@@ -155,8 +155,8 @@ public final class NativeSegmentScan extends SegmentScan
         final int length = lengthAt(at);
         if (RecoveryTable.Place.BAD_CRC == found)
         {
-            return endsWith(WalFaults.ofCrc(row, file().name(), at, tail.index() + 1,
-                EntryFrame.computeCrc(crc, buffer, at, length), EntryFrame.crc(buffer, at), durability()));
+            return crcFault(row, at, tail,
+                EntryFrame.computeCrc(crc, buffer, at, length), EntryFrame.crc(buffer, at), durability());
         }
         return fault(row, at, tail, switch (found)
         {
@@ -175,10 +175,5 @@ public final class NativeSegmentScan extends SegmentScan
             "a segment that is not the newest is durable whole") +
             (0 == file().unreadableLength() ? "" :
                 "; the disk could not read " + file().unreadableLength() + " bytes of the file");
-    }
-
-    private boolean fault(final RecoveryCase row, final int at, final LogTail tail, final String what)
-    {
-        return endsWith(WalFaults.of(row, file().name(), at, tail.index() + 1, what));
     }
 }

@@ -30,12 +30,15 @@ public final class OlderFrame
 {
     public static final int FILE_HEADER_LENGTH = 12;
 
+    /** Bytes from a record's beginning to the end of N. Without them a record cannot be read. */
+    public static final int HEADER_LENGTH = 24;
+
     private static final int VERSION_OFFSET = 4;
     private static final int SEGMENT_ID_OFFSET = 8;
     private static final int TERM_OFFSET = 4;
     private static final int INDEX_OFFSET = 12;
     private static final int COMMAND_LENGTH_OFFSET = 20;
-    private static final int COMMAND_OFFSET = 24;
+    private static final int COMMAND_OFFSET = HEADER_LENGTH;
     private static final int CRC_LENGTH = 4;
 
     private final CRC32 crc = new CRC32();
@@ -62,12 +65,6 @@ public final class OlderFrame
     static long segmentId(final DirectBuffer file)
     {
         return Integer.toUnsignedLong(file.getInt(SEGMENT_ID_OFFSET, LITTLE_ENDIAN));
-    }
-
-    /** Bytes from a record's beginning to the end of N. Without them a record cannot be read. */
-    public static int headerLength()
-    {
-        return COMMAND_OFFSET;
     }
 
     /** Length of a record according to its first field. */

@@ -105,7 +105,7 @@ public final class OlderSegmentScan extends SegmentScan
                 "entry " + frame.index(behind) + " follows it, at offset " + behind);
         }
         final int rest = buffer.capacity() - at;
-        final boolean isTooShort = rest < OlderFrame.headerLength() ||
+        final boolean isTooShort = rest < OlderFrame.HEADER_LENGTH ||
             (frame.lengthByRecord(at) == frame.lengthByCommand(at) && frame.lengthByCommand(at) > rest);
         if (behind < 0 && (isTooShort || EntryFrame.isZero(buffer, at, rest)))
         {
@@ -113,8 +113,8 @@ public final class OlderSegmentScan extends SegmentScan
         }
         if (frame.hasLengths(at))
         {
-            return endsWith(WalFaults.ofCrc(RecoveryCase.BAD_CRC, file().name(), at, tail.index() + 1,
-                frame.crcExpected(at), frame.crcFound(at), "a record in the format " + format()));
+            return crcFault(RecoveryCase.BAD_CRC, at, tail,
+                frame.crcExpected(at), frame.crcFound(at), "a record in the format " + format());
         }
         return fault(RecoveryCase.BAD_LENGTH, at, tail, isTooShort ? "the file ends within the record" :
             "its length says " + frame.lengthByRecord(at) + " bytes, its command's " + frame.lengthByCommand(at));
@@ -123,7 +123,7 @@ public final class OlderSegmentScan extends SegmentScan
     /** Offset of the first intact record of a later entry; -1 if there is none. */
     private int findIntact(final int from, final LogTail tail)
     {
-        final int last = buffer.capacity() - OlderFrame.headerLength();
+        final int last = buffer.capacity() - OlderFrame.HEADER_LENGTH;
         for (int at = from; at < last; at++)
         {
             if (frame.isIntact(at) && frame.index(at) > tail.index())
@@ -132,10 +132,5 @@ public final class OlderSegmentScan extends SegmentScan
             }
         }
         return -1;
-    }
-
-    private boolean fault(final RecoveryCase row, final int at, final LogTail tail, final String what)
-    {
-        return endsWith(WalFaults.of(row, file().name(), at, tail.index() + 1, what));
     }
 }

@@ -113,7 +113,7 @@ public final class SegmentFiles implements AutoCloseable
     {
         for (int i = 0; i < used; i++)
         {
-            if (!format(i).isOlder() && files.get(i).length() >= SegmentHeader.LENGTH &&
+            if (!formats.get(i).isOlder() && files.get(i).length() >= SegmentHeader.LENGTH &&
                 mark.read(files.get(i).head()))
             {
                 markFile = files.get(i).name();
@@ -127,12 +127,7 @@ public final class SegmentFiles implements AutoCloseable
 
     private boolean isAllOlder()
     {
-        boolean isAllOlder = used > 0;
-        for (int i = 0; i < used; i++)
-        {
-            isAllOlder &= format(i).isOlder();
-        }
-        return isAllOlder;
+        return used > 0 && formats.subList(0, used).stream().allMatch(WalFormat::isOlder);
     }
 
     private void addScans(final long knownLogId)
@@ -141,7 +136,7 @@ public final class SegmentFiles implements AutoCloseable
         for (int i = 0; i < used; i++)
         {
             final StorageFile file = files.get(i);
-            final WalFormat format = format(i);
+            final WalFormat format = formats.get(i);
             if (WalFormat.NATIVE == format && 0 == logId && file.length() >= SegmentHeader.LENGTH)
             {
                 logId = SegmentHeader.logId(file.head());
@@ -149,11 +144,6 @@ public final class SegmentFiles implements AutoCloseable
             scans.add(format.isOlder() ? new OlderSegmentScan(sequences.get(i), file, format) :
                 new NativeSegmentScan(sequences.get(i), file, logId, i == used - 1, isForced));
         }
-    }
-
-    private WalFormat format(final int i)
-    {
-        return formats.get(i);
     }
 
     /**
@@ -164,7 +154,7 @@ public final class SegmentFiles implements AutoCloseable
     {
         final StorageFile file = files.get(i);
         final boolean isUnwritten = isUnwritten(file);
-        if (format(i).isOlder() || !(isUnwritten || (file.length() >= SegmentHeader.LENGTH &&
+        if (formats.get(i).isOlder() || !(isUnwritten || (file.length() >= SegmentHeader.LENGTH &&
             SegmentHeader.isHalfPut(file.head()))))
         {
             return false;
@@ -258,9 +248,9 @@ public final class SegmentFiles implements AutoCloseable
         {
             return null;
         }
-        return WalFaults.of(
+        return new WalFault(
             isForced ? RecoveryCase.MISSING_SEGMENT : RecoveryCase.UNFORCED_TAIL,
-            fileName(last + 1), 0, lastIndex + 1,
+            fileName(last + 1), 0, lastIndex + 1, null, null,
             SegmentScan.NO_SEQUENCE == last ? "the directory had a log, but all its segments are missing" :
                 "the log went on up to " + fileName(newest) + ", but the last remaining segment is " +
                     fileName(last));

@@ -49,11 +49,20 @@ public abstract class SegmentScan
         return false;
     }
 
-    final boolean endsWith(final WalFault found)
+    /** Ends with damage at an offset, in place of the entry after the tail. */
+    final boolean fault(final RecoveryCase row, final int at, final LogTail tail, final String what)
     {
-        fault = found;
-        ending = found.row();
-        return false;
+        fault = new WalFault(row, file.name(), at, tail.index() + 1, null, null, what);
+        return endsWith(row);
+    }
+
+    /** The same for a wrong checksum. */
+    final boolean crcFault(
+        final RecoveryCase row, final int at, final LogTail tail, final int wanted, final int found, final String what)
+    {
+        fault = new WalFault(row, file.name(), at, tail.index() + 1, wanted, found,
+            String.format("checksum expected %08x, found %08x; %s", wanted, found, what));
+        return endsWith(row);
     }
 
     public final void moveTo(final int position)
