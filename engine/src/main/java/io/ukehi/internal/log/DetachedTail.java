@@ -8,7 +8,6 @@ import io.ukehi.internal.segment.NativeSegmentScan;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
-import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.storage.DamagedFiles;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
@@ -37,7 +36,6 @@ final class DetachedTail
     private final Crc32c crc = new Crc32c();
     private final LogTail before = new LogTail();
     private final LogTail link = new LogTail();
-    private final WalEntry entry = new WalEntry();
     /** Names of the segments after the damaged one, the oldest first. */
     private final List<String> following;
     private long gapEndIndex;
@@ -190,7 +188,7 @@ final class DetachedTail
         final SegmentScan scan = new NativeSegmentScan(
             segment.sequence, segment.file(), config.logId, following.isEmpty(), true);
         scan.moveTo(segment.end);
-        while (scan.next(tail, entry))
+        while (scan.next(tail))
         {
             terms.onAppend(tail.index(), tail.term());
             segment.onAppended(scan.end() - segment.end);

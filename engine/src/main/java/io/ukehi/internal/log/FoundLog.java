@@ -6,7 +6,6 @@ import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentScan;
-import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
@@ -33,7 +32,6 @@ final class FoundLog implements AutoCloseable
     private final Storage storage;
     private final LogConfig config;
     private final SegmentsFile segmentsFile;
-    private final WalEntry entry = new WalEntry();
 
     private FoundLog(final Storage storage, final LogConfig config, final SegmentsFile segmentsFile)
     {
@@ -127,7 +125,7 @@ final class FoundLog implements AutoCloseable
             previous.next = segment;
         }
         int crc = tail.crc();
-        while (scan.next(tail, entry))
+        while (scan.next(tail))
         {
             if (null != older)
             {

@@ -45,12 +45,12 @@ public final class WalReader implements AutoCloseable
     private final List<SegmentReport> unused = new ArrayList<>();
     private final List<WalFault> faults = new ArrayList<>();
     private final LogTail tail = new LogTail();
-    private final WalEntry entry = new WalEntry();
     /** Sequence of the newest segment that should exist. */
     private final long newestExpected;
     private final SegmentFiles files;
     private final List<SegmentScan> scans;
     private SegmentScan scan;
+    private WalEntry entry;
     private int position;
     private long firstIndex;
     private long segmentFirstIndex;
@@ -125,8 +125,10 @@ public final class WalReader implements AutoCloseable
             {
                 break;
             }
-            if (null == scan.ending() && scan.next(tail, entry))
+            final int at = scan.end();
+            if (null == scan.ending() && scan.next(tail))
             {
+                entry = scan.entryAt(at);
                 onEntry();
                 return true;
             }
@@ -245,7 +247,7 @@ public final class WalReader implements AutoCloseable
             SegmentHeader.firstIndex(file.head()) : 0;
     }
 
-    /** The current entry; reused. */
+    /** The current entry. Its payload is valid until the next one is read. */
     public WalEntry entry()
     {
         Invariant.check(null != scan && count > 0, "next() has moved to an entry");

@@ -104,13 +104,12 @@ public final class NativeSegmentScan extends SegmentScan
     }
 
     @Override
-    public boolean next(final LogTail tail, final WalEntry entry)
+    public boolean next(final LogTail tail)
     {
         final int at = end();
         buffer = file().buffer();
         if (EntryFrame.isIntact(crc, buffer, at, file().length() - at) && tail.isFollowedBy(buffer, at))
         {
-            entry.setNative(buffer, at);
             tail.set(buffer, at);
             moveTo(at + EntryFrame.alignedLength(buffer, at));
             return true;
@@ -123,6 +122,14 @@ public final class NativeSegmentScan extends SegmentScan
             case CLEAN, TORN -> endsWith(row);
             case UNFORCED, DAMAGED -> damage(row, found, at, tail);
         };
+    }
+
+    @Override
+    public WalEntry entryAt(final int at)
+    {
+        return new WalEntry(EntryFrame.index(buffer, at), EntryFrame.term(buffer, at), EntryFrame.token(buffer, at),
+            EntryFrame.clusterTimeNs(buffer, at), EntryFrame.type(buffer, at),
+            new UnsafeBuffer(buffer, at + EntryFrame.HEADER_LENGTH, lengthAt(at) - EntryFrame.HEADER_LENGTH));
     }
 
     private RecoveryTable.Place place(final int at)

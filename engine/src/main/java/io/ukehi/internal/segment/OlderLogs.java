@@ -47,7 +47,6 @@ public final class OlderLogs
     public static long firstTerm(final Storage storage)
     {
         final LogTail tail = new LogTail();
-        final WalEntry entry = new WalEntry();
         try (SegmentFiles files = SegmentFiles.open(storage, 0, 0, false))
         {
             long sequenceBefore = SegmentScan.NO_SEQUENCE;
@@ -56,7 +55,7 @@ public final class OlderLogs
                 boolean isEntry = scan.begin(tail, sequenceBefore);
                 while (isEntry)
                 {
-                    isEntry = scan.next(tail, entry);
+                    isEntry = scan.next(tail);
                 }
                 scan.file().release();
                 if (null != scan.fault())

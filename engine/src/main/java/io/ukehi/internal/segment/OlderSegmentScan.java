@@ -4,6 +4,7 @@ import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.RecoveryCase;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Follows the records of a segment of the earlier implementation.
@@ -68,7 +69,7 @@ public final class OlderSegmentScan extends SegmentScan
     }
 
     @Override
-    public boolean next(final LogTail tail, final WalEntry entry)
+    public boolean next(final LogTail tail)
     {
         final int at = end();
         if (at == buffer.capacity())
@@ -84,10 +85,16 @@ public final class OlderSegmentScan extends SegmentScan
             return fault(RecoveryCase.NOT_CHAINED, at, tail, "it is entry " + frame.index(at) + " of term " +
                 frame.term(at) + ", the one before it entry " + tail.index() + " of term " + tail.term());
         }
-        entry.setOlder(buffer, frame, at);
-        tail.set(entry.index(), entry.term(), entry.token(), 0, frame.chain(crc, at, tail.crc()));
+        tail.set(frame.index(at), frame.term(at), frame.token(at), 0, frame.chain(crc, at, tail.crc()));
         moveTo(at + frame.length(at));
         return true;
+    }
+
+    @Override
+    public WalEntry entryAt(final int at)
+    {
+        return new WalEntry(frame.index(at), frame.term(at), frame.token(at), 0, WalEntry.TYPE_OF_OLDER,
+            new UnsafeBuffer(buffer, frame.commandOffset(at), frame.commandLength(at)));
     }
 
     private boolean follows(final LogTail tail, final int at)

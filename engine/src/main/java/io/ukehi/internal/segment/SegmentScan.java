@@ -41,7 +41,10 @@ public abstract class SegmentScan
      * Moves to the next entry, and moves the tail, too. Returns false at the end; {@link #ending()} then says what was
      * found.
      */
-    public abstract boolean next(LogTail tail, WalEntry entry);
+    public abstract boolean next(LogTail tail);
+
+    /** The entry that {@link #next} has just found at an offset. Allocates. */
+    public abstract WalEntry entryAt(int at);
 
     final boolean endsWith(final RecoveryCase row)
     {
