@@ -112,13 +112,10 @@ final class FoundLog implements AutoCloseable
 
     private void follow(final SegmentScan scan, final LogSegment previous)
     {
-        final LogSegment segment = LogSegment.found(scan);
+        final OlderRecords older =
+            scan.format().isOlder() ? new OlderRecords(scan.format(), scan.file(), tail.index() + 1) : null;
+        final LogSegment segment = new LogSegment(scan.sequence(), scan.file(), false, older);
         segments.add(segment);
-        final OlderRecords older = segment.older;
-        if (null != older)
-        {
-            older.begin(tail);
-        }
         segment.begin(tail, null == previous ? 0 : previous.basePosition + previous.length);
         if (null != previous)
         {

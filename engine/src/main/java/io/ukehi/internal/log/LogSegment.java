@@ -5,7 +5,6 @@ import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.SegmentHeader;
-import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.storage.StorageFile;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -51,20 +50,12 @@ final class LogSegment
         this(sequence, file, isWritable, null);
     }
 
-    private LogSegment(
-        final long sequence, final StorageFile file, final boolean isWritable, final OlderRecords older)
+    LogSegment(final long sequence, final StorageFile file, final boolean isWritable, final OlderRecords older)
     {
         this.sequence = sequence;
         this.older = older;
         this.length = file.length();
         attach(file, isWritable);
-    }
-
-    /** The segment that a scan has read, in its native or older format. */
-    static LogSegment found(final SegmentScan scan)
-    {
-        return new LogSegment(scan.sequence(), scan.file(), false, !scan.format().isOlder() ? null :
-            new OlderRecords(scan.format(), scan.file()));
     }
 
     /** Prepares an empty segment for the entries after a given one. */

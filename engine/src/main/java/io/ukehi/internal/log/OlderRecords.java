@@ -3,14 +3,13 @@ package io.ukehi.internal.log;
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.segment.EntryFrame;
-import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.OlderSegmentScan;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageException;
-import java.util.Arrays;
+import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,7 +26,6 @@ final class OlderRecords
 {
     private static final int SPARSE_SHIFT = 6;
     private static final long SPARSE_MASK = (1 << SPARSE_SHIFT) - 1;
-    private static final int INITIAL_POSITIONS = 64;
 
     /** A cursor keeps its buffer. This limit keeps it small, even if the reader accepts longer runs. */
     private static final int MAX_RUN_LENGTH = 256 * 1024;
@@ -37,9 +35,9 @@ final class OlderRecords
     private final StorageFile file;
     /** The file's bytes, set by each read. */
     private UnsafeBuffer buffer;
-    private int[] positions = new int[INITIAL_POSITIONS];
-    private int[] crcsBefore = new int[INITIAL_POSITIONS];
-    private long firstIndex;
+    private final IntArrayList positions = new IntArrayList();
+    private final IntArrayList crcsBefore = new IntArrayList();
+    private final long firstIndex;
     private long count;
     // The current record, and the checksum of the frame before it.
     private int position;
@@ -47,18 +45,12 @@ final class OlderRecords
     /** The damaged entry at which the last read failed. */
     long damagedIndex;
 
-    OlderRecords(final WalFormat format, final StorageFile file)
+    OlderRecords(final WalFormat format, final StorageFile file, final long firstIndex)
     {
         this.buffer = file.buffer();
         this.frame = new OlderFrame(format, buffer);
         this.file = file;
-    }
-
-    /** Begins after an entry, which has index 0 if there is none. */
-    void begin(final LogTail entryBefore)
-    {
-        firstIndex = entryBefore.index() + 1;
-        count = 0;
+        this.firstIndex = firstIndex;
     }
 
     /** Counts the next record. */
@@ -66,14 +58,8 @@ final class OlderRecords
     {
         if (0 == (count & SPARSE_MASK))
         {
-            final int i = (int)(count >> SPARSE_SHIFT);
-            if (i == positions.length)
-            {
-                positions = Arrays.copyOf(positions, 2 * i);
-                crcsBefore = Arrays.copyOf(crcsBefore, 2 * i);
-            }
-            positions[i] = at;
-            crcsBefore[i] = previousCrc;
+            positions.addInt(at);
+            crcsBefore.addInt(previousCrc);
         }
         count++;
     }
@@ -124,8 +110,8 @@ final class OlderRecords
         Invariant.check(index >= firstIndex && index <= firstIndex + count, "an index of this segment", index);
         buffer = file.buffer();
         final long known = Math.min(index - firstIndex, count - 1) & ~SPARSE_MASK;
-        position = positions[(int)(known >> SPARSE_SHIFT)];
-        crcBefore = crcsBefore[(int)(known >> SPARSE_SHIFT)];
+        position = positions.getInt((int)(known >> SPARSE_SHIFT));
+        crcBefore = crcsBefore.getInt((int)(known >> SPARSE_SHIFT));
         for (long at = firstIndex + known; at < index; at++)
         {
             if (!isEntry(at))
