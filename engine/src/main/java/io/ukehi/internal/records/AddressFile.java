@@ -85,7 +85,7 @@ public final class AddressFile
         {
             return null;
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
             final int length = 0 == file.read() ? -1 : file.record.getInt(LENGTH_OFFSET, LITTLE_ENDIAN);
             if (length < 0 || length > MAX_PACKED_LENGTH)

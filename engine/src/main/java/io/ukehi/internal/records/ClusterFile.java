@@ -56,32 +56,21 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     /** Opens the record of a directory, or makes the first one. What was found is durable on return. */
     public static ClusterFile open(final Storage storage)
     {
-        if (!TwoCopyFile.existsIn(storage, FILE_NAME))
+        TwoCopyFile file =
+            TwoCopyFile.existsIn(storage, FILE_NAME) ? TwoCopyFile.openDurably(storage, FILE_NAME, MAGIC) : null;
+        if (null == file)
         {
-            return create(storage);
+            TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> {});
+            file = TwoCopyFile.open(storage, FILE_NAME, MAGIC);
+            file.recover();
         }
-        final TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
-        if (!file.recover())
-        {
-            file.close();
-            return create(storage);
-        }
-        storage.forceDirectory();
-        return new ClusterFile(file);
-    }
-
-    private static ClusterFile create(final Storage storage)
-    {
-        TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> {});
-        final TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
-        file.recover();
         return new ClusterFile(file);
     }
 
     @Override
     public long identity()
     {
-        return get(IDENTITY_OFFSET);
+        return file.record.getLong(IDENTITY_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
@@ -94,7 +83,7 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     @Override
     public long foundIdentity()
     {
-        return get(FOUND_OFFSET);
+        return file.record.getLong(FOUND_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
@@ -106,7 +95,7 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     @Override
     public long lifeNumber()
     {
-        return get(LIVES_OFFSET);
+        return file.record.getLong(LIVES_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
@@ -123,7 +112,8 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     @Override
     public long ownLife(final long number)
     {
-        return number > lifeNumber() - OWN_LIMIT && number <= lifeNumber() && number > 0 ? get(ownOffset(number)) : 0;
+        return number > lifeNumber() - OWN_LIMIT && number <= lifeNumber() && number > 0 ?
+            file.record.getLong(ownOffset(number), LITTLE_ENDIAN) : 0;
     }
 
     private static int ownOffset(final long number)
@@ -135,7 +125,7 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     public long lifeOf(final int memberId)
     {
         final int offset = find(memberId);
-        return offset < 0 ? 0 : get(offset + LIFE_OFFSET);
+        return offset < 0 ? 0 : file.record.getLong(offset + LIFE_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
@@ -209,11 +199,6 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
             }
         }
         return -1;
-    }
-
-    private long get(final int offset)
-    {
-        return file.record.getLong(offset, LITTLE_ENDIAN);
     }
 
     private void put(final int offset, final long value)

@@ -84,7 +84,11 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         final DoubtFile doubt = new DoubtFile(storage);
         if (TwoCopyFile.existsIn(storage, FILE_NAME))
         {
-            doubt.openFile();
+            doubt.file = TwoCopyFile.openDurably(storage, FILE_NAME, MAGIC);
+            if (null == doubt.file)
+            {
+                doubt.create(UNBOUNDED, HardStateFile.termIn(storage), Reason.DAMAGE);
+            }
         }
         return doubt;
     }
@@ -104,24 +108,10 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         }
     }
 
-    private void openFile()
-    {
-        file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
-        if (file.recover())
-        {
-            storage.forceDirectory();
-        }
-        else
-        {
-            file.close();
-            create(UNBOUNDED, HardStateFile.termIn(storage), Reason.DAMAGE);
-        }
-    }
-
     private void create(final long index, final long term, final Reason reason)
     {
         TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> put(record, index, term, reason));
-        file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
+        file = TwoCopyFile.open(storage, FILE_NAME, MAGIC);
         Invariant.check(file.recover(), "what was written is there");
     }
 
@@ -136,12 +126,13 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         {
             return Doubt.NONE;
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (DoubtFile found = new DoubtFile(storage))
         {
-            final int sound = file.inspect(
+            found.file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC);
+            final int sound = found.file.inspect(
                 faults, RecoveryCase.BAD_DOUBT, "the next start assumes doubt without a limit");
             return 0 == sound ? new Doubt(UNBOUNDED, HardStateFile.termIn(storage), Reason.DAMAGE) :
-                new Doubt(index(file), term(file), 0 == index(file) ? null : reason(file));
+                new Doubt(found.doubtfulTo(), found.term(), found.reason());
         }
     }
 
@@ -151,37 +142,22 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         return storage.exists(FILE_NAME) && 0 == inspect(storage, new ArrayList<>()).doubtfulTo();
     }
 
-    private static long index(final TwoCopyFile file)
-    {
-        return file.record.getLong(INDEX_OFFSET, LITTLE_ENDIAN);
-    }
-
-    private static long term(final TwoCopyFile file)
-    {
-        return file.record.getLong(TERM_OFFSET, LITTLE_ENDIAN);
-    }
-
-    private static Reason reason(final TwoCopyFile file)
-    {
-        return Reason.values()[file.record.getInt(REASON_OFFSET, LITTLE_ENDIAN) - 1];
-    }
-
     @Override
     public long doubtfulTo()
     {
-        return null == file ? 0 : index(file);
+        return null == file ? 0 : file.record.getLong(INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Highest term that the node had stored when it came into doubt; 0 if there is none. */
     public long term()
     {
-        return null == file ? 0 : term(file);
+        return null == file ? 0 : file.record.getLong(TERM_OFFSET, LITTLE_ENDIAN);
     }
 
     /** The reason, the first one if there were several; null if there is no doubt. */
     public Reason reason()
     {
-        return 0 == doubtfulTo() ? null : reason(file);
+        return 0 == doubtfulTo() ? null : Reason.values()[file.record.getInt(REASON_OFFSET, LITTLE_ENDIAN) - 1];
     }
 
     @Override

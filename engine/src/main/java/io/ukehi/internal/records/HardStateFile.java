@@ -71,14 +71,12 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
             final long term = firstTerm(storage);
             TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> record.putLong(TERM_OFFSET, term, LITTLE_ENDIAN));
         }
-        final TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
-        if (!file.recover())
+        final TwoCopyFile file = TwoCopyFile.openDurably(storage, FILE_NAME, MAGIC);
+        if (null == file)
         {
-            file.close();
             throw new StorageException("the file \"" + FILE_NAME + "\" holds no sound record of term and vote. " +
                 WHAT_TO_DO);
         }
-        storage.forceDirectory();
         return new HardStateFile(file);
     }
 
@@ -113,33 +111,24 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
         {
             return new HardState(false, 0, 0, 0);
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
             final int sound = file.inspect(faults, RecoveryCase.BAD_HARD_STATE, WHAT_TO_DO);
-            return new HardState(true, sound, term(file), votedFor(file));
+            final HardStateFile found = new HardStateFile(file);
+            return new HardState(true, sound, found.term(), found.votedFor());
         }
-    }
-
-    private static long term(final TwoCopyFile file)
-    {
-        return file.record.getLong(TERM_OFFSET, LITTLE_ENDIAN);
-    }
-
-    private static int votedFor(final TwoCopyFile file)
-    {
-        return file.record.getInt(VOTE_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
     public long term()
     {
-        return term(file);
+        return file.record.getLong(TERM_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override
     public int votedFor()
     {
-        return votedFor(file);
+        return file.record.getInt(VOTE_OFFSET, LITTLE_ENDIAN);
     }
 
     @Override

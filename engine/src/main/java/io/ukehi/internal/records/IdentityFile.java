@@ -79,7 +79,7 @@ public final class IdentityFile
             create(storage, clusterId, groupId, memberId, newLogId);
             return newLogId;
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.open(storage, FILE_NAME, MAGIC))
         {
             if (0 == file.read())
             {
@@ -91,7 +91,7 @@ public final class IdentityFile
             file.recover();
             if (UNCLAIMED == found.memberId())
             {
-                put(file.record, clusterId, groupId, memberId, found.logId());
+                put(file.record, new Identity(clusterId, groupId, memberId, found.logId()));
                 file.store();
             }
             // A process may have created the file and died before its name was durable.
@@ -133,7 +133,7 @@ public final class IdentityFile
     /** Incarnation of the cluster to which a claimed directory belongs. */
     public static long incarnation(final Storage storage)
     {
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
             Invariant.check(file.read() > 0, "a directory that is claimed says whose it is");
             return file.record.getLong(INCARNATION_OFFSET, LITTLE_ENDIAN);
@@ -143,7 +143,7 @@ public final class IdentityFile
     /** Moves the directory to another incarnation of its cluster; durable on return. */
     public static void incarnation(final Storage storage, final long incarnation)
     {
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.open(storage, FILE_NAME, MAGIC))
         {
             Invariant.check(file.recover(), "a directory that is claimed says whose it is");
             file.record.putLong(INCARNATION_OFFSET, incarnation, LITTLE_ENDIAN);
@@ -180,20 +180,16 @@ public final class IdentityFile
     public static void create(
         final Storage storage, final long clusterId, final int groupId, final int memberId, final long logId)
     {
-        TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> put(record, clusterId, groupId, memberId, logId));
+        final Identity identity = new Identity(clusterId, groupId, memberId, logId);
+        TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> put(record, identity));
     }
 
-    private static void put(
-        final MutableDirectBuffer record,
-        final long clusterId,
-        final int groupId,
-        final int memberId,
-        final long logId)
+    private static void put(final MutableDirectBuffer record, final Identity identity)
     {
-        record.putLong(CLUSTER_OFFSET, clusterId, LITTLE_ENDIAN);
-        record.putLong(LOG_OFFSET, logId, LITTLE_ENDIAN);
-        record.putInt(GROUP_OFFSET, groupId, LITTLE_ENDIAN);
-        record.putInt(MEMBER_OFFSET, memberId, LITTLE_ENDIAN);
+        record.putLong(CLUSTER_OFFSET, identity.clusterId(), LITTLE_ENDIAN);
+        record.putLong(LOG_OFFSET, identity.logId(), LITTLE_ENDIAN);
+        record.putInt(GROUP_OFFSET, identity.groupId(), LITTLE_ENDIAN);
+        record.putInt(MEMBER_OFFSET, identity.memberId(), LITTLE_ENDIAN);
     }
 
     private static Identity identity(final TwoCopyFile file)
@@ -217,7 +213,7 @@ public final class IdentityFile
         {
             return null;
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
             final int sound = file.inspect(faults, RecoveryCase.BAD_IDENTITY, "the owner of the directory is unknown");
             return 0 == sound ? null : identity(file);

@@ -69,7 +69,7 @@ public final class SegmentsFile implements AutoCloseable
 
     private void openFile()
     {
-        file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.PRIVATE), MAGIC);
+        file = TwoCopyFile.open(storage, FILE_NAME, MAGIC);
         if (0 == file.read())
         {
             close();
@@ -94,7 +94,7 @@ public final class SegmentsFile implements AutoCloseable
         {
             return SegmentScan.NO_SEQUENCE;
         }
-        try (TwoCopyFile file = new TwoCopyFile(storage.open(FILE_NAME, Storage.Mapping.READ_ONLY), MAGIC))
+        try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
             final int sound = file.inspect(
                 faults, RecoveryCase.BAD_SEGMENTS, "it is unknown whether the newest segments are missing");

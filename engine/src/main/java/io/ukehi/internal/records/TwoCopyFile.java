@@ -55,10 +55,35 @@ final class TwoCopyFile implements AutoCloseable
     private long number;
     private boolean isUnknown;
 
-    TwoCopyFile(final StorageFile file, final int magic)
+    private TwoCopyFile(final StorageFile file, final int magic)
     {
         this.file = file;
         this.magic = magic;
+    }
+
+    /** Opens a file that exists, but reads nothing yet. */
+    static TwoCopyFile open(final Storage storage, final String name, final int magic)
+    {
+        return new TwoCopyFile(storage.open(name, Storage.Mapping.PRIVATE), magic);
+    }
+
+    /** As {@link #open}, for a caller that changes nothing. */
+    static TwoCopyFile openToRead(final Storage storage, final String name, final int magic)
+    {
+        return new TwoCopyFile(storage.open(name, Storage.Mapping.READ_ONLY), magic);
+    }
+
+    /** Opens a file that exists, and makes its record and its name durable. Returns null if no copy is sound. */
+    static TwoCopyFile openDurably(final Storage storage, final String name, final int magic)
+    {
+        final TwoCopyFile found = open(storage, name, magic);
+        if (!found.recover())
+        {
+            found.close();
+            return null;
+        }
+        storage.forceDirectory();
+        return found;
     }
 
     /** Whether the directory has the file. Deletes the rest of an unfinished creation. */
