@@ -6,11 +6,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageException;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
-import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 
 /**
  * New addresses of the members from an operator, for a cluster whose machines all restarted with new ones. They are in
@@ -127,23 +130,12 @@ public final class AddressFile
     {
         final Inflater inflater = new Inflater(true);
         // With one additional byte, as Inflater requires.
-        inflater.setInput(Arrays.copyOf(packed, packed.length + 1));
-        final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        final byte[] part = new byte[StorageFile.SECTOR_LENGTH];
-        try
+        final InputStream bytes = new ByteArrayInputStream(Arrays.copyOf(packed, packed.length + 1));
+        try (InputStream text = new InflaterInputStream(bytes, inflater))
         {
-            while (!inflater.finished())
-            {
-                final int length = inflater.inflate(part);
-                if (0 == length && !inflater.finished())
-                {
-                    throw damaged(null);
-                }
-                text.write(part, 0, length);
-            }
-            return text.toString(US_ASCII);
+            return new String(text.readAllBytes(), US_ASCII);
         }
-        catch (final DataFormatException ex)
+        catch (final IOException ex)
         {
             throw damaged(ex);
         }
