@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** A file of a {@link FileStorage}, written and forced through its channel. */
 abstract class ChannelFile implements StorageFile
@@ -16,7 +17,9 @@ abstract class ChannelFile implements StorageFile
 
     final Path path;
     final FileChannel channel;
-    private boolean isClosed;
+    /** Empty until a subclass wraps its memory, and again when that is freed. */
+    final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    boolean isClosed;
 
     ChannelFile(final Path path, final FileChannel channel)
     {
@@ -28,6 +31,18 @@ abstract class ChannelFile implements StorageFile
     public final String name()
     {
         return path.getFileName().toString();
+    }
+
+    @Override
+    public int length()
+    {
+        return buffer.capacity();
+    }
+
+    @Override
+    public UnsafeBuffer buffer()
+    {
+        return buffer;
     }
 
     @Override
@@ -79,11 +94,6 @@ abstract class ChannelFile implements StorageFile
             // Some file systems notice a full disk only now.
             throw FileStorage.failure("force", path, ex);
         }
-    }
-
-    final boolean isClosed()
-    {
-        return isClosed;
     }
 
     @Override

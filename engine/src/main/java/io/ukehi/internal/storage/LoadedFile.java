@@ -38,7 +38,6 @@ final class LoadedFile extends ChannelFile
     /** Null if all memory is direct. */
     private final StagingPool pool;
     private final int length;
-    private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private UnsafeBuffer head;
     private StagingMemory memory;
     /** For reading and writing the whole file: its position and limit move. Null while the file is not loaded. */
@@ -84,7 +83,7 @@ final class LoadedFile extends ChannelFile
     @Override
     public UnsafeBuffer buffer()
     {
-        if (null == view && !isClosed())
+        if (null == view && !isClosed)
         {
             try
             {

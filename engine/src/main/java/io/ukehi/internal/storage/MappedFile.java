@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A new file of a {@link FileStorage}, mapped privately, for changes at any place. It is never read from the disk.
@@ -20,7 +19,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class MappedFile extends ChannelFile
 {
     private final ByteBuffer mapped;
-    private final UnsafeBuffer buffer;
     /** For writing, which moves position and limit. Those of the mapping itself must not move. */
     private final ByteBuffer view;
     private int allocatedTo;
@@ -29,7 +27,7 @@ final class MappedFile extends ChannelFile
     {
         super(path, channel);
         this.mapped = mapped;
-        this.buffer = new UnsafeBuffer(mapped);
+        buffer.wrap(mapped);
         this.view = mapped.duplicate();
     }
 
@@ -46,18 +44,6 @@ final class MappedFile extends ChannelFile
             CloseHelper.quietClose(channel);
             throw thrown;
         }
-    }
-
-    @Override
-    public int length()
-    {
-        return buffer.capacity();
-    }
-
-    @Override
-    public UnsafeBuffer buffer()
-    {
-        return buffer;
     }
 
     @Override

@@ -30,7 +30,6 @@ final class StagedFile extends ChannelFile
 {
     private final StagingPool pool;
     private final StagingMemory memory;
-    private final UnsafeBuffer buffer;
     /** For writing, which moves position and limit. */
     private final ByteBuffer view;
     /** The first page in the page cache; null if the file is forced while it is written. */
@@ -53,7 +52,7 @@ final class StagedFile extends ChannelFile
         this.writeLength = writeLength;
         this.pool = pool;
         this.memory = memory;
-        this.buffer = memory.newBuffer();
+        memory.wrap(buffer);
         this.view = memory.view();
         this.firstPage = firstPage;
         this.reachedTo = 0 == writeLength ? PAGE_LENGTH : buffer.capacity();
@@ -97,18 +96,6 @@ final class StagedFile extends ChannelFile
     }
 
     @Override
-    public int length()
-    {
-        return buffer.capacity();
-    }
-
-    @Override
-    public UnsafeBuffer buffer()
-    {
-        return buffer;
-    }
-
-    @Override
     public int allocate(final int maxBytes)
     {
         final int end = (int)Math.min(length(), (long)allocatedTo + Math.max(maxBytes, PAGE_LENGTH));
@@ -116,21 +103,16 @@ final class StagedFile extends ChannelFile
         {
             if (0 != writeLength)
             {
-                fill(end);
+                writeZeros(allocatedTo, end, writeLength);
+                if (isForced())
+                {
+                    force();
+                }
             }
             memory.clear(allocatedTo, end);
             allocatedTo = end;
         }
         return length() - allocatedTo;
-    }
-
-    private void fill(final int end)
-    {
-        writeZeros(allocatedTo, end, writeLength);
-        if (isForced())
-        {
-            force();
-        }
     }
 
     private boolean isForced()

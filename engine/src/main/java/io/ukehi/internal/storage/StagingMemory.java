@@ -73,13 +73,7 @@ final class StagingMemory implements AutoCloseable
         return mapped.duplicate();
     }
 
-    /** The same bytes in a new buffer, which the caller empties when it returns the memory. */
-    UnsafeBuffer newBuffer()
-    {
-        return new UnsafeBuffer(mapped);
-    }
-
-    /** Wraps the same bytes in a buffer. */
+    /** Wraps the same bytes in a buffer, which the caller empties when it returns the memory. */
     void wrap(final UnsafeBuffer other)
     {
         other.wrap(mapped);
