@@ -98,14 +98,14 @@ public final class BackupSource extends InputStream
             // An interrupt closes the file.
             if (!(ex instanceof ClosedChannelException))
             {
-                hold.onDamaged();
+                hold.isDamaged = true;
             }
             throw ex;
         }
         if (!SnapshotChunk.isSound(
             crc, chunk, 0, chunk.capacity(), hold.manifest().index(), hold.manifest().term(), nextChunk++))
         {
-            hold.onDamaged();
+            hold.isDamaged = true;
         }
         piece = new ByteArrayInputStream(chunk.byteArray());
     }

@@ -1,38 +1,26 @@
 package io.ukehi.internal.snapshot;
 
-/** Keeps a snapshot, so that other threads can read its files while the node goes on. Any thread. */
-public final class SnapshotHold implements SnapshotUse, AutoCloseable
+/** Keeps a snapshot until it is closed, so that other threads can read its files while the node goes on. Any thread. */
+public class SnapshotHold implements AutoCloseable
 {
-    private final SnapshotManifest manifest;
-    private volatile boolean isClosed;
-    private volatile boolean isDamaged;
+    final SnapshotManifest manifest;
+    volatile boolean isClosed;
+    volatile boolean isDamaged;
 
     SnapshotHold(final SnapshotManifest manifest)
     {
         this.manifest = manifest;
     }
 
-    @Override
     public SnapshotManifest manifest()
     {
         return manifest;
     }
 
-    void onDamaged()
-    {
-        isDamaged = true;
-    }
-
-    @Override
+    /** Whether a reader has found a chunk that is damaged or missing. */
     public boolean isDamaged()
     {
         return isDamaged;
-    }
-
-    @Override
-    public boolean isClosed()
-    {
-        return isClosed;
     }
 
     @Override

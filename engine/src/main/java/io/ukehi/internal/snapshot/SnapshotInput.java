@@ -2,6 +2,7 @@ package io.ukehi.internal.snapshot;
 
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.storage.Storage;
+import java.util.Arrays;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -11,14 +12,13 @@ import org.agrona.DirectBuffer;
  * <p>
  * The duty-cycle thread calls all methods except those of {@link SnapshotJob}.
  */
-public final class SnapshotInput implements SnapshotJob, SnapshotUse
+public final class SnapshotInput extends SnapshotHold implements SnapshotJob
 {
     private static final int AHEAD_LENGTH = 2 * 1024 * 1024;
     private static final int STEP_LENGTH = 256 * 1024;
 
     private final Crc32c crc = new Crc32c();
     private final Storage storage;
-    private final SnapshotManifest manifest;
     private final String stem;
     private final int aheadChunks;
     /** The helper adds a part before it raises {@link #readyTo}, and removes only parts before {@link #position}. */
@@ -26,26 +26,18 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
 
     private volatile int position;
     private volatile int readyTo;
-    private volatile boolean isClosed;
-    private volatile boolean isDamaged;
     private int closedParts;
 
     SnapshotInput(final Storage storage, final SnapshotManifest manifest, final int fromChunk)
     {
+        super(manifest);
         this.storage = storage;
-        this.manifest = manifest;
         this.stem = SnapshotFiles.stem(manifest.index(), manifest.term());
         this.parts = new SnapshotPart[partOf(manifest.chunkCount() - 1) + 1];
         this.aheadChunks = Math.max(2, AHEAD_LENGTH / manifest.chunkLength());
         this.position = fromChunk;
         this.readyTo = fromChunk;
         this.closedParts = partOf(fromChunk);
-    }
-
-    @Override
-    public SnapshotManifest manifest()
-    {
-        return manifest;
     }
 
     /** Moves to a chunk. Earlier ones are no longer needed. Never falls. */
@@ -76,24 +68,6 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
     public int offset(final int chunk)
     {
         return (chunk - SnapshotFiles.firstChunkOf(partOf(chunk), manifest.chunkLength())) * manifest.chunkLength();
-    }
-
-    /** Ends reading. */
-    public void close()
-    {
-        isClosed = true;
-    }
-
-    @Override
-    public boolean isDamaged()
-    {
-        return isDamaged;
-    }
-
-    @Override
-    public boolean isClosed()
-    {
-        return isClosed;
     }
 
     private int partOf(final int chunk)
@@ -155,6 +129,6 @@ public final class SnapshotInput implements SnapshotJob, SnapshotUse
     public void release()
     {
         CloseHelper.closeAll(parts);
-        java.util.Arrays.fill(parts, null);
+        Arrays.fill(parts, null);
     }
 }

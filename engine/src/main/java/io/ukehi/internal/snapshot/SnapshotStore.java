@@ -26,7 +26,7 @@ public final class SnapshotStore
     private final SnapshotWorker worker = new SnapshotWorker();
     /** The newest last. */
     private final List<SnapshotManifest> snapshots = new ArrayList<>();
-    private final List<SnapshotUse> uses = new ArrayList<>();
+    private final List<SnapshotHold> uses = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private ErrorHandler errors = error -> {};
     /** Of the newest snapshot in which a reader has found damage; 0 if none has. */
@@ -329,10 +329,7 @@ public final class SnapshotStore
             return null;
         }
         final SnapshotHold hold = new SnapshotHold(newest());
-        if (isNewestDamaged())
-        {
-            hold.onDamaged();
-        }
+        hold.isDamaged = isNewestDamaged();
         uses.add(hold);
         return hold;
     }
@@ -376,8 +373,8 @@ public final class SnapshotStore
     {
         for (int i = uses.size() - 1; i >= 0; i--)
         {
-            final SnapshotUse use = uses.get(i);
-            if (use.isClosed())
+            final SnapshotHold use = uses.get(i);
+            if (use.isClosed)
             {
                 uses.remove(i);
             }
