@@ -37,18 +37,12 @@ public final class BackupSource extends InputStream
     {
         this.files = files;
         this.hold = hold;
-        this.stem = SnapshotFiles.stem(hold.manifest().index(), hold.manifest().term());
+        this.stem = SnapshotFiles.stem(hold.manifest());
         final byte[] head = new byte[SnapshotManifest.FILE_LENGTH];
         hold.manifest().encode(new UnsafeBuffer(head), 0);
         piece = new ByteArrayInputStream(head);
         chunk = new UnsafeBuffer(new byte[hold.manifest().chunkLength()]);
-        left = length(hold.manifest());
-    }
-
-    /** Length of a backup in bytes. */
-    static long length(final SnapshotManifest manifest)
-    {
-        return SnapshotManifest.FILE_LENGTH + manifest.contentLength();
+        left = head.length + hold.manifest().contentLength();
     }
 
     /** Bytes that are not read yet. */

@@ -41,6 +41,11 @@ final class SnapshotFiles
         return String.format(Locale.ROOT, "%s%019d-%010d", PREFIX, index, term);
     }
 
+    static String stem(final SnapshotManifest manifest)
+    {
+        return stem(manifest.index(), manifest.term());
+    }
+
     static String part(final String stem, final int number)
     {
         return String.format(Locale.ROOT, "%s%s%05d", stem, PART, number);

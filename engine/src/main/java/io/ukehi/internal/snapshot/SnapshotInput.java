@@ -32,7 +32,7 @@ public final class SnapshotInput extends SnapshotHold implements SnapshotJob
     {
         super(manifest);
         this.storage = storage;
-        this.stem = SnapshotFiles.stem(manifest.index(), manifest.term());
+        this.stem = SnapshotFiles.stem(manifest);
         this.parts = new SnapshotPart[partOf(manifest.chunkCount() - 1) + 1];
         this.aheadChunks = Math.max(2, AHEAD_LENGTH / manifest.chunkLength());
         this.position = fromChunk;

@@ -14,5 +14,7 @@ interface SnapshotJob
     boolean isDone();
 
     /** Closes files without writing anything. Helper thread, or any other thread after the helper has ended. */
-    void release();
+    default void release()
+    {
+    }
 }

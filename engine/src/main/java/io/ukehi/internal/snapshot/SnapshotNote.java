@@ -86,9 +86,4 @@ final class SnapshotNote implements SnapshotJob
     {
         return isDone;
     }
-
-    @Override
-    public void release()
-    {
-    }
 }

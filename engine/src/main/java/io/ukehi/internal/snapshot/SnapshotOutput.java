@@ -73,9 +73,17 @@ public final class SnapshotOutput implements SnapshotJob
     private SnapshotPart part;
     private int writtenChunks;
 
-    /** @param ring of an earlier snapshot, to be reused; null if there is none. */
+    /**
+     * @param offer of the leader that sends the snapshot; null if it is taken here.
+     * @param ring  of an earlier snapshot, to be reused; null if there is none.
+     */
     SnapshotOutput(
-        final Storage storage, final long index, final long term, final int chunkLength, final ChunkRing ring)
+        final Storage storage,
+        final long index,
+        final long term,
+        final int chunkLength,
+        final SnapshotManifest offer,
+        final ChunkRing ring)
     {
         this.ring = ring;
         this.storage = storage;
@@ -83,26 +91,14 @@ public final class SnapshotOutput implements SnapshotJob
         this.index = index;
         this.term = term;
         this.chunkLength = chunkLength;
-        this.isReceived = false;
-        if (null != ring)
+        this.isReceived = null != offer;
+        this.manifest = offer;
+        if (!isReceived && null != ring)
         {
             // Commands may be waiting for this snapshot, so it does not wait for the helper and its disk.
             this.ring = ChunkRing.of(chunkLength, ring);
             giveRoom();
         }
-    }
-
-    /** As above, for a snapshot that a leader offers. */
-    SnapshotOutput(final Storage storage, final SnapshotManifest offer, final ChunkRing ring)
-    {
-        this.ring = ring;
-        this.storage = storage;
-        this.stem = SnapshotFiles.stem(offer.index(), offer.term());
-        this.index = offer.index();
-        this.term = offer.term();
-        this.chunkLength = offer.chunkLength();
-        this.isReceived = true;
-        this.manifest = offer;
     }
 
     /** Index of the last entry in the state. */

@@ -56,8 +56,8 @@ public final class SnapshotStore
         while (!store.snapshots.isEmpty() && !store.isSound(store.snapshots.getLast()))
         {
             final SnapshotManifest bad = store.snapshots.removeLast();
-            store.damaged.add(SnapshotFiles.stem(bad.index(), bad.term()));
-            store.setAside(SnapshotFiles.stem(bad.index(), bad.term()));
+            store.damaged.add(SnapshotFiles.stem(bad));
+            store.setAside(SnapshotFiles.stem(bad));
         }
         // An earlier process may have died before the names were durable.
         storage.forceDirectory();
@@ -78,7 +78,7 @@ public final class SnapshotStore
             {
                 final SnapshotManifest manifest = readManifest(storage, name);
                 final String stem = SnapshotFiles.stemOf(name);
-                if (null == manifest || !stem.equals(SnapshotFiles.stem(manifest.index(), manifest.term())))
+                if (null == manifest || !stem.equals(SnapshotFiles.stem(manifest)))
                 {
                     damaged.add(stem);
                     setAside(stem);
@@ -119,7 +119,7 @@ public final class SnapshotStore
     {
         final Crc32c crc = new Crc32c();
         final ContentCrc content = new ContentCrc();
-        final String stem = SnapshotFiles.stem(manifest.index(), manifest.term());
+        final String stem = SnapshotFiles.stem(manifest);
         int chunk = 0;
         for (int number = 0; chunk < manifest.chunkCount(); number++)
         {
@@ -156,15 +156,6 @@ public final class SnapshotStore
         storage.forceDirectory();
         storage.rename(manifest, SnapshotFiles.DAMAGED + manifest);
         storage.forceDirectory();
-    }
-
-    private void deleteManifest(final String stem)
-    {
-        if (storage.exists(stem + SnapshotFiles.MANIFEST))
-        {
-            storage.delete(stem + SnapshotFiles.MANIFEST);
-            storage.forceDirectory();
-        }
     }
 
     private ArrayDeque<String> filesOf(final String stem)
@@ -256,7 +247,7 @@ public final class SnapshotStore
         {
             return null;
         }
-        return begin(new SnapshotOutput(storage, index, term, config.chunkLength(), ring));
+        return begin(new SnapshotOutput(storage, index, term, config.chunkLength(), null, ring));
     }
 
     /**
@@ -271,7 +262,7 @@ public final class SnapshotStore
         {
             return null;
         }
-        return begin(new SnapshotOutput(storage, offer, ring));
+        return begin(new SnapshotOutput(storage, offer.index(), offer.term(), offer.chunkLength(), offer, ring));
     }
 
     private SnapshotOutput begin(final SnapshotOutput begun)
@@ -318,7 +309,7 @@ public final class SnapshotStore
 
     private static String noteOf(final SnapshotManifest manifest)
     {
-        return SnapshotFiles.stem(manifest.index(), manifest.term()) + SnapshotFiles.NOTE;
+        return SnapshotFiles.stem(manifest) + SnapshotFiles.NOTE;
     }
 
     /** Keeps the newest snapshot, whose files other threads may read, until it is closed; null if there is none. */
@@ -398,7 +389,7 @@ public final class SnapshotStore
             {
                 i++;
             }
-            else if (worker.submit(new Removal(SnapshotFiles.stem(old.index(), old.term()))))
+            else if (worker.submit(new Removal(SnapshotFiles.stem(old))))
             {
                 snapshots.remove(i);
             }
@@ -459,7 +450,11 @@ public final class SnapshotStore
         {
             if (null == names)
             {
-                deleteManifest(stem);
+                if (storage.exists(stem + SnapshotFiles.MANIFEST))
+                {
+                    storage.delete(stem + SnapshotFiles.MANIFEST);
+                    storage.forceDirectory();
+                }
                 names = filesOf(stem);
             }
             else if (!names.isEmpty() && storage.deletePart(names.getFirst(), Storage.DELETED_LENGTH))
@@ -474,11 +469,6 @@ public final class SnapshotStore
         public boolean isDone()
         {
             return isDone;
-        }
-
-        @Override
-        public void release()
-        {
         }
     }
 }

@@ -57,10 +57,7 @@ public final class SnapshotWorker implements Agent
 
     private int doJobs()
     {
-        for (SnapshotJob job = handedOver.poll(); null != job; job = handedOver.poll())
-        {
-            jobs.add(job);
-        }
+        handedOver.drainTo(jobs, CAPACITY);
         int workCount = 0;
         for (int i = jobs.size() - 1; i >= 0; i--)
         {
@@ -79,10 +76,7 @@ public final class SnapshotWorker implements Agent
     @Override
     public void onClose()
     {
-        for (SnapshotJob job = handedOver.poll(); null != job; job = handedOver.poll())
-        {
-            jobs.add(job);
-        }
+        handedOver.drainTo(jobs, CAPACITY);
         jobs.forEach(SnapshotJob::release);
         jobs.clear();
     }
