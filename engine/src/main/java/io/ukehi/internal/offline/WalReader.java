@@ -37,7 +37,6 @@ import org.agrona.CloseHelper;
 public final class WalReader implements AutoCloseable
 {
     private final Storage storage;
-    private final boolean ownsStorage;
     private final HardStateFile.HardState hardState;
     private final IdentityFile.Identity identity;
     private final DoubtFile.Doubt doubt;
@@ -60,10 +59,9 @@ public final class WalReader implements AutoCloseable
     private boolean hasHole;
     private boolean isDone;
 
-    private WalReader(final Storage storage, final boolean ownsStorage)
+    private WalReader(final Storage storage)
     {
         this.storage = storage;
-        this.ownsStorage = ownsStorage;
         this.hardState = HardStateFile.inspect(storage, faults);
         this.identity = IdentityFile.inspect(storage, faults);
         this.doubt = DoubtFile.inspect(storage, faults);
@@ -83,22 +81,19 @@ public final class WalReader implements AutoCloseable
     /** Opens a directory for reading; a node may use it. */
     public static WalReader open(final Path directory)
     {
-        return new WalReader(new ReadOnlyStorage(directory), true);
+        return new WalReader(new ReadOnlyStorage(directory));
     }
 
     /** Opens a storage for reading. The caller closes it. */
     public static WalReader open(final Storage storage)
     {
-        return new WalReader(storage, false);
+        return new WalReader(storage);
     }
 
     /** Reads a directory from beginning to end, and reports what it contains. */
     public static WalReport inspect(final Path directory)
     {
-        try (WalReader reader = open(directory))
-        {
-            return reader.report();
-        }
+        return inspect(new ReadOnlyStorage(directory));
     }
 
     /** As {@link #inspect(Path)}, for a storage. */
@@ -314,9 +309,5 @@ public final class WalReader implements AutoCloseable
     public void close()
     {
         CloseHelper.quietClose(files);
-        if (ownsStorage)
-        {
-            storage.close();
-        }
     }
 }
