@@ -16,17 +16,17 @@ final class WalConvertCommand implements Callable<Integer>
     private Output output;
 
     @Mixin
-    private WalCopyOptions options;
+    private WalCopy copier;
 
     @Override
     public Integer call()
     {
-        final WalCopy.Result result = options.copy(false);
+        final WalCopy.Result result = copier.copy(false);
         output.explain();
         System.out.println("converted " + result.entries() + " entries, " + WalText.entries(result.source()) +
-            ", into " + options.target() + "; " + options.source() + " is as it was");
+            ", into " + copier.target + "; " + copier.source + " is as it was");
         WalText.faults(result.source(), System.out);
-        output.print(WalSalvageCommand.vote(result), WalSalvageCommand.values(result));
+        output.print(result.vote(), result.values());
         return 0;
     }
 }

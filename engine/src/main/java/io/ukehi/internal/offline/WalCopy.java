@@ -4,6 +4,7 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.LockedFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.options.Output;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
@@ -19,98 +20,99 @@ import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.CloseHelper;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Copies the entries of a {@link WalReader} to an empty directory, as a native log on which a node can start. {@code
- * ukehi wal convert} and {@code ukehi wal salvage} use it. Set the options, then call {@link #copy(Path, Path)}.
+ * ukehi wal convert} and {@code ukehi wal salvage} use it, with its options.
  * <p>
  * It writes term and vote, then the log, which it closes in order, and the identity last. A node refuses a directory
  * with a log and no identity, so it never starts on an unfinished copy.
  * <p>
  * <b>Term and vote.</b> The copy keeps a sound record of the source, but its term is at least that of the last entry.
  * If the source has none, the member's votes are unknown. Then the copy begins in a term after that of the last entry
- * and after {@link #termSeen(long)}, in which the member cannot have voted.
+ * and after {@code --term-seen}, in which the member cannot have voted.
  */
-public final class WalCopy
+final class WalCopy
 {
     private static final String WHERE_TO =
         "The copy goes into a directory that is empty, or does not exist yet";
 
-    private int segmentLength;
+    @Parameters(index = "0", paramLabel = "DIR", description = "Data directory; the command does not change it.")
+    Path source;
+
+    @Parameters(index = "1", paramLabel = "TARGET", description = "Directory for the copy: new, or empty.")
+    Path target;
+
+    @Option(names = "--member", paramLabel = "ID",
+        description = "Member that owns the copy, if DIR does not say. Default: the first one that starts on it.")
+    private int memberId;
+
+    @Option(names = "--group", paramLabel = "ID", description = "Raft group of that member; default ${DEFAULT-VALUE}.")
+    private int groupId = 0;
+
+    @Option(names = "--cluster", paramLabel = "ID", description = "Cluster of that member; default ${DEFAULT-VALUE}.")
+    private long clusterId = 1;
+
+    @Option(names = "--term-seen", paramLabel = "TERM",
+        description = "Highest term that any member has seen; needed if term and vote of DIR are lost.")
     private long termSeen;
-    private long newLogId;
-    private IdentityFile.Identity identity;
-    private boolean mayLeaveOut;
 
-    /** Length of the copy's segments in bytes. 0, the default: that of the source, or else a node's default. */
-    public WalCopy segmentLength(final int bytes)
-    {
-        segmentLength = bytes;
-        return this;
-    }
+    @Option(names = "--segment-length", paramLabel = "BYTES",
+        description = "Length of the copy's segments; default: as in DIR, or 64 MiB.")
+    private int segmentLength;
 
-    /** Highest term that any member has seen, in case term and vote are lost; 0, the default, if unknown. */
-    public WalCopy termSeen(final long term)
-    {
-        termSeen = term;
-        return this;
-    }
-
-    /** Id of the new log: random, not 0. So the segments of the source cannot be mistaken for its own. */
-    public WalCopy newLogId(final long id)
-    {
-        newLogId = id;
-        return this;
-    }
-
-    /** Owner of the copy, if the source does not name one. By default it is the first member that starts on it. */
-    public WalCopy owner(final long clusterId, final int groupId, final int memberId)
-    {
-        identity = new IdentityFile.Identity(clusterId, groupId, memberId, 0);
-        return this;
-    }
-
-    /** Whether the copy may end at damage, as in a salvage. Default: no. */
-    public WalCopy mayLeaveOut(final boolean value)
-    {
-        mayLeaveOut = value;
-        return this;
-    }
+    @Mixin
+    private WalPolicy policy;
 
     /**
      * The result of a copy.
      *
-     * @param source   report on the source.
+     * @param source     report on the source.
      * @param entries    number of copied entries.
      * @param term       in which the copy begins.
      * @param votedFor   in that term, 0 for nobody.
      * @param isVoteLost whether the source had no sound record of term and vote.
      */
-    public record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost)
+    record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost)
     {
-        /** Whether the member may have acknowledged entries that the copy lacks. */
-        public boolean isShort()
+        /** Names and values for {@link Output}. */
+        Object[] values()
         {
-            return source.hasHole();
+            return new Object[]{
+                "entries", entries, "isShort", source.hasHole(), "term", term,
+                "votedFor", votedFor, "source", Output.object(WalText.values(source))};
+        }
+
+        String vote()
+        {
+            return "term " + term + ", vote for " + (0 == votedFor ? "nobody" : votedFor) +
+                (isVoteLost ? ": the source has no intact record of them, so the copy begins in a later term " +
+                "than all known ones" : "");
         }
     }
 
     /**
-     * Copies a log.
+     * Copies the log of a directory that no node uses.
      *
-     * @param source directory that no node uses.
-     * @param target new or empty directory.
+     * @param isSalvage whether the copy may end at damage. The policy, if the user names one, decides instead.
      * @throws StorageException if the source is in use or has damage that is not allowed, if the target is not empty,
      *                          or if writing fails. Then delete the target.
      */
-    public Result copy(final Path source, final Path target)
+    Result copy(final boolean isSalvage)
     {
-        Invariant.check(0 != newLogId, "a log has an id");
+        if (segmentLength < 0 || 0 != segmentLength % 4096)
+        {
+            throw new IllegalStateException("--segment-length must be a multiple of 4096: " + segmentLength);
+        }
         final LockedFile lock = FileStorage.lockForReading(source);
         try
         {
-            return copyLocked(source, target);
+            return copyLocked(policy.mayLeaveOut(isSalvage));
         }
         finally
         {
@@ -118,10 +120,10 @@ public final class WalCopy
         }
     }
 
-    private Result copyLocked(final Path source, final Path target)
+    private Result copyLocked(final boolean mayLeaveOut)
     {
         final WalReport found = WalReader.inspect(source);
-        checkSource(source, target, found);
+        checkSource(found, mayLeaveOut);
         try (FileStorage storage = FileStorage.open(target))
         {
             for (final String name : storage.list())
@@ -138,7 +140,7 @@ public final class WalCopy
         }
     }
 
-    private static boolean isSame(final Path source, final Path target)
+    private boolean isOntoItself()
     {
         try
         {
@@ -151,9 +153,9 @@ public final class WalCopy
         }
     }
 
-    private void checkSource(final Path source, final Path target, final WalReport found)
+    private void checkSource(final WalReport found, final boolean mayLeaveOut)
     {
-        if (isSame(source, target))
+        if (isOntoItself())
         {
             throw new StorageException(target + " holds the log that is to be copied. " + WHERE_TO);
         }
@@ -176,25 +178,32 @@ public final class WalCopy
         }
     }
 
-    private Result copy(final WalReader reader, final WalReport found, final Storage target)
+    private Result copy(final WalReader reader, final WalReport found, final Storage storage)
     {
         final boolean isVoteLost = 0 == found.hardState().soundCopies();
         final boolean keepsVote = !isVoteLost && found.hardState().term() >= found.lastTerm();
         final long term = isVoteLost ? firstTerm(found) : Math.max(found.hardState().term(), found.lastTerm());
         final int votedFor = keepsVote ? found.hardState().votedFor() : 0;
-        final HardStateFile hardState = HardStateFile.open(target);
-        try
+        try (HardStateFile hardState = HardStateFile.open(storage))
         {
             hardState.store(term, votedFor);
         }
-        finally
+        // With a new id, the segments of the source cannot be mistaken for those of the copy.
+        final long logId = ThreadLocalRandom.current().nextLong() | 1;
+        final long entries = copyLog(reader, found, storage, logId);
+        final IdentityFile.Identity owner = found.identity();
+        if (null != owner)
         {
-            hardState.close();
+            IdentityFile.create(storage, owner.clusterId(), owner.groupId(), owner.memberId(), logId);
         }
-        final long entries = copyLog(reader, found, target);
-        final IdentityFile.Identity known = null != found.identity() ? found.identity() : identity;
-        IdentityFile.create(target, null == known ? 0 : known.clusterId(), null == known ? 0 : known.groupId(),
-            null == known ? IdentityFile.UNCLAIMED : known.memberId(), newLogId);
+        else if (memberId > 0)
+        {
+            IdentityFile.create(storage, clusterId, groupId, memberId, logId);
+        }
+        else
+        {
+            IdentityFile.create(storage, 0, 0, IdentityFile.UNCLAIMED, logId);
+        }
         return new Result(found, entries, term, votedFor, isVoteLost);
     }
 
@@ -204,7 +213,7 @@ public final class WalCopy
         return 0 == termSeen ? OlderLogs.firstTerm(found.lastTerm()) : Math.max(found.lastTerm(), termSeen) + 1;
     }
 
-    private long copyLog(final WalReader reader, final WalReport found, final Storage target)
+    private long copyLog(final WalReader reader, final WalReport found, final Storage storage, final long logId)
     {
         final int minimum = SegmentHeader.LENGTH * 2 + EntryFrame.alignedLength(found.largest());
         final int wanted = 0 != segmentLength ? segmentLength :
@@ -213,8 +222,8 @@ public final class WalCopy
             .segmentLength(Math.max(wanted, minimum / SegmentHeader.LENGTH * SegmentHeader.LENGTH))
             .maxPayloadLength(found.largest())
             .allocationSliceLength(Integer.MAX_VALUE)
-            .logId(newLogId);
-        final SegmentedLog log = SegmentedLog.open(target, config, () -> 0);
+            .logId(logId);
+        final SegmentedLog log = SegmentedLog.open(storage, config, () -> 0);
         long entries = 0;
         try
         {

@@ -24,26 +24,26 @@ final class WalSalvageCommand implements Callable<Integer>
     private Output output;
 
     @Mixin
-    private WalCopyOptions options;
+    private WalCopy copier;
 
     @Override
     public Integer call() throws IOException
     {
-        final WalCopy.Result result = options.copy(true);
+        final WalCopy.Result result = copier.copy(true);
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         report(result, new PrintStream(text, true, StandardCharsets.UTF_8));
-        Files.write(options.target().resolve(REPORT_FILE), text.toByteArray());
-        output.print(text.toString(StandardCharsets.UTF_8).stripTrailing(), values(result));
+        Files.write(copier.target.resolve(REPORT_FILE), text.toByteArray());
+        output.print(text.toString(StandardCharsets.UTF_8).stripTrailing(), result.values());
         return 0;
     }
 
     private void report(final WalCopy.Result result, final PrintStream out)
     {
-        out.println("saved " + result.entries() + " entries of " + options.source() + ": " +
+        out.println("saved " + result.entries() + " entries of " + copier.source + ": " +
             WalText.entries(result.source()));
-        out.println(vote(result));
+        out.println(result.vote());
         WalText.faults(result.source(), out);
-        if (!result.isShort())
+        if (!result.source().hasHole())
         {
             out.println("nothing that was durable is left out");
             return;
@@ -65,19 +65,5 @@ final class WalSalvageCommand implements Callable<Integer>
         out.println("The member may have acknowledged entries up to " + result.source().highestKnownIndex() +
             " and more that are not in this copy. Start it only while a majority of the OTHER members has the whole " +
             "log and a leader. Otherwise acknowledged entries may be lost.");
-    }
-
-    static Object[] values(final WalCopy.Result result)
-    {
-        return new Object[]{
-            "entries", result.entries(), "isShort", result.isShort(), "term", result.term(),
-            "votedFor", result.votedFor(), "source", Output.object(WalText.values(result.source()))};
-    }
-
-    static String vote(final WalCopy.Result result)
-    {
-        return "term " + result.term() + ", vote for " + (0 == result.votedFor() ? "nobody" : result.votedFor()) +
-            (result.isVoteLost() ? ": the source has no intact record of them, so the copy begins in a later term " +
-            "than all known ones" : "");
     }
 }
