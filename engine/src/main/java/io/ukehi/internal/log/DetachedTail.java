@@ -45,7 +45,8 @@ final class DetachedTail
     private boolean isInSegment;
     private boolean isTorn;
 
-    private DetachedTail(final Storage storage, final LogConfig config, final List<String> following)
+    /** @param following names of the segments after the damaged one, the oldest first. */
+    DetachedTail(final Storage storage, final LogConfig config, final List<String> following)
     {
         this.storage = storage;
         this.config = config;
@@ -55,23 +56,11 @@ final class DetachedTail
     /**
      * Looks for intact entries that follow the damage.
      *
-     * @param segment   with the damage at its end.
-     * @param tail      the last entry before it.
-     * @param following names of the segments after it, the oldest first.
-     * @return null if there is nothing intact that the log could continue with.
+     * @param segment with the damage at its end.
+     * @param tail    the last entry before it.
+     * @return false if there is nothing intact that the log could continue with.
      */
-    static DetachedTail find(
-        final Storage storage,
-        final LogConfig config,
-        final LogSegment segment,
-        final LogTail tail,
-        final List<String> following)
-    {
-        final DetachedTail detached = new DetachedTail(storage, config, following);
-        return detached.findGapEnd(segment, tail) ? detached : null;
-    }
-
-    private boolean findGapEnd(final LogSegment segment, final LogTail tail)
+    boolean findGapEnd(final LogSegment segment, final LogTail tail)
     {
         final DirectBuffer buffer = segment.buffer();
         final boolean hasNext = findNextSegment(segment, tail);

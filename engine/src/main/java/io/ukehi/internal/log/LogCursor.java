@@ -84,16 +84,10 @@ public final class LogCursor implements EntryCursor
         nextIndex = indexAfter;
     }
 
-    /** Whether an entry directly follows the run that was read last. */
-    boolean isContinuedBy(final LogSegment wanted, final long logGeneration, final long index)
+    /** Position of an entry in its segment, if it directly follows the run that was read last; otherwise -1. */
+    int continuedAt(final LogSegment wanted, final long logGeneration, final long index)
     {
-        return generation == logGeneration && segment == wanted && nextIndex == index;
-    }
-
-    /** Position in its segment of the entry that directly follows the run. */
-    int nextPosition()
-    {
-        return nextPosition;
+        return generation == logGeneration && segment == wanted && nextIndex == index ? nextPosition : -1;
     }
 
     @Override

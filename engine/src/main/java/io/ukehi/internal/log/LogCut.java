@@ -96,7 +96,8 @@ final class LogCut
     {
         removeAfter(keep);
         final LogSegment older = chain.get(keep);
-        final LogSegment segment = NativeReplacement.replace(storage, config, older, index - 1, mark, sync.commitIndex);
+        final LogSegment segment =
+            new NativeReplacement(storage, config, older, index - 1).replace(mark, sync.commitIndex);
         chain.replaceLast(segment);
         older.file().close();
         sync.writer.reset(segment, segment.end, index - 1, false);

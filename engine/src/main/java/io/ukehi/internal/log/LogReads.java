@@ -46,8 +46,7 @@ final class LogReads
         {
             return readOlder(segment, fromIndex, last, maxBytes, cursor);
         }
-        final int continuedAt = cursor.isContinuedBy(segment, chain.generation, fromIndex) ?
-            cursor.nextPosition() : -1;
+        final int continuedAt = cursor.continuedAt(segment, chain.generation, fromIndex);
         return segment.isWritable ?
             readStored(segment, fromIndex, last, maxBytes, continuedAt, cursor) :
             readSealed(segment, fromIndex, last, maxBytes, continuedAt, cursor);

@@ -232,9 +232,10 @@ final class LogRecovery
             RecoveryCase.Kind.DAMAGED == broken.ending().kind() && found.isHeld() && !segments.getLast().isOlder())
         {
             final List<String> following = found.fromBroken().stream().skip(1).map(scan -> scan.file().name()).toList();
-            detached = DetachedTail.find(storage, config, segments.getLast(), tail, following);
-            if (null != detached)
+            final DetachedTail rest = new DetachedTail(storage, config, following);
+            if (rest.findGapEnd(segments.getLast(), tail))
             {
+                detached = rest;
                 return files.nextSequence();
             }
         }
@@ -296,7 +297,7 @@ final class LogRecovery
         if (found.isHeld())
         {
             segments.set(segments.size() - 1,
-                NativeReplacement.replace(storage, config, newest, tail.index(), mark, 0));
+                new NativeReplacement(storage, config, newest, tail.index()).replace(mark, 0));
         }
         else
         {

@@ -28,8 +28,11 @@ final class NativeReplacement
     private final long lastIndex;
     private final LogCursor cursor = new LogCursor();
 
-    private NativeReplacement(
-        final Storage storage, final LogConfig config, final LogSegment source, final long lastIndex)
+    /**
+     * @param source    segment to be replaced, in an older format; the caller closes its file.
+     * @param lastIndex index of the last entry to keep; that before the source's first entry if none stays.
+     */
+    NativeReplacement(final Storage storage, final LogConfig config, final LogSegment source, final long lastIndex)
     {
         this.storage = storage;
         this.config = config;
@@ -51,29 +54,20 @@ final class NativeReplacement
     }
 
     /**
-     * Replaces a segment; durable on return.
+     * Replaces the segment; durable on return.
      *
-     * @param source      segment to be replaced, in an older format; the caller closes its file.
-     * @param lastIndex   index of the last entry to keep; that before the source's first entry if none stays.
      * @param mark        newest mark of the log; the replacement gets the next one.
      * @param commitIndex commit index for that mark.
      * @return the native segment, mapped for writing.
      */
-    static LogSegment replace(
-        final Storage storage,
-        final LogConfig config,
-        final LogSegment source,
-        final long lastIndex,
-        final DurableMark mark,
-        final long commitIndex)
+    LogSegment replace(final DurableMark mark, final long commitIndex)
     {
-        final NativeReplacement replacement = new NativeReplacement(storage, config, source, lastIndex);
         final String name = SegmentFiles.fileName(source.sequence);
         removeUnfinished(storage);
-        replacement.write(name + NEW_SUFFIX, mark, commitIndex);
+        write(name + NEW_SUFFIX, mark, commitIndex);
         storage.rename(name + NEW_SUFFIX, name);
         storage.forceDirectory();
-        return replacement.open(name);
+        return open(name);
     }
 
     private void write(final String name, final DurableMark mark, final long commitIndex)
