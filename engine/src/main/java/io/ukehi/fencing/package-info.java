@@ -1,5 +1,5 @@
 /**
- * Fencing tokens, their source, and guards that refuse stale ones. It imports only the JDK, so a protected resource can
- * embed it alone.
+ * Fencing tokens, their source, and guards that refuse stale ones. A protected resource can use them without a node.
+ * They use the JDK and one internal class of the engine, and no other library.
  */
 package io.ukehi.fencing;

@@ -34,7 +34,15 @@ class FencingPageTest
         {
             shown.add(program.group(1));
         }
-        assertEquals(List.of(source("GuardedFile"), source("GuardedTable")), shown);
+        assertEquals(List.of(source("GuardedFile")), shown);
+    }
+
+    @Test
+    void shouldShowTheStatementThatIsTested() throws IOException
+    {
+        final Matcher statement = Pattern.compile("```sql\n(.+)\n```").matcher(Files.readString(PAGE));
+        assertTrue(statement.find());
+        assertTrue(source("GuardedTable").contains('"' + statement.group(1) + '"'), statement.group(1));
     }
 
     private static String source(final String name) throws IOException
