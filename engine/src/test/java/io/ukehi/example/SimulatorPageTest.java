@@ -11,11 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The manual's page about the simulator: its program is the one that is tested. */
+/** The manual's page on testing a state machine: its program is the one that is tested. */
 class SimulatorPageTest
 {
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));
-    private static final Path PAGE = BASE.resolve("../src/site/markdown/simulator.md");
+    private static final Path PAGE = BASE.resolve("../src/site/markdown/test-your-machine.md");
     private static final Path SOURCE = BASE.resolve("src/test/java/io/ukehi/example/LedgerSimulation.java");
     private static final long SEED = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 4;
