@@ -18,7 +18,9 @@
         <head><![CDATA[<script src="js/search-index.js" defer></script><script src="js/manual.js" defer></script>]]></head>
         <menu name="Start">
             <item name="Manual" href="index.html"/>
+            <item name="Compare" href="compare.html"/>
             <item name="Tutorial" href="tutorial.html"/>
+            <item name="Test your state machine" href="test-your-machine.html"/>
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>
             <item name="Embedding" href="embedding.html"/>
@@ -27,6 +29,7 @@
             <item name="Partitioning" href="partitioning.html"/>
         </menu>
         <menu name="Operate">
+            <item name="Sizing" href="sizing.html"/>
             <item name="Deployment" href="deploy.html"/>
             <item name="Monitoring" href="monitoring.html"/>
             <item name="Membership" href="membership.html"/>
@@ -37,6 +40,7 @@
             <item name="Troubleshooting" href="troubleshooting.html"/>
         </menu>
         <menu name="Reference">
+            <item name="Words" href="words.html"/>
             <item name="Configuration" href="configuration.html"/>
             <item name="Commands" href="commands.html"/>
             <item name="Log tools" href="wal-tools.html"/>
@@ -46,6 +50,7 @@
             <item name="Snapshot format" href="snapshot-format.html"/>
         </menu>
         <menu name="Internals">
+            <item name="Contributing" href="contributing.html"/>
             <item name="Architecture" href="architecture.html"/>
             <item name="Decisions" href="decisions.html"/>
             <item name="Simulator" href="simulator.html"/>
