@@ -171,8 +171,8 @@ final class MutantCatalogue
             "        final int begin = offset;\n        offset = end;\n        putMark(0, commitIndex);\n" +
             "        offset = begin;\n        final long beganNs");
         add(57, "the header of a new segment is not written", "internal/log/SegmentWriter",
-            "            isHeaderDue = true;\n            next = segment.next();",
-            "            next = segment.next();");
+            "            isHeaderDue = true;\n            next = segment.next;",
+            "            next = segment.next;");
         add(42, "the name of a new segment is not made durable", "internal/log/SegmentSupply",
             "                storage.forceDirectory();\n", "");
         add(52, "a segment holds what it held in its life before", "internal/log/SpareSegments",
@@ -219,7 +219,7 @@ final class MutantCatalogue
             "            tornBytes = newest.clearRest();\n", "");
         add(50, "what a failed force left behind counts as durable", "internal/log/LogRecovery",
             "        newest.file().write(0, SegmentHeader.LENGTH);\n" +
-            "        newest.file().write(from, newest.end() - from);\n", "");
+            "        newest.file().write(from, newest.end - from);\n", "");
         add(49, "a prepared segment is taken for the newest", "internal/segment/SegmentFiles",
             "while (used > 0 && isUnused(used - 1))", "while (used > files.size() && isUnused(used - 1))");
     }
