@@ -27,6 +27,7 @@ module io.ukehi
     exports io.ukehi.raft;
     exports io.ukehi.statemachine;
     exports io.ukehi.tap;
+    exports io.ukehi.testkit;
 
     opens io.ukehi.cli to info.picocli;
     opens io.ukehi.internal.doctor to info.picocli;

@@ -56,7 +56,7 @@ class ArchitectureTest
     private static final String BASICS = BASE + ".internal";
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
-        "tap", "push",
+        "tap", "push", "testkit",
         "internal.aeron", "internal.storage", "internal.segment", "internal.records", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
@@ -110,6 +110,7 @@ class ArchitectureTest
         "internal.client,       'push codecs.client internal.aeron',                     'agrona aeron'",
         "client,                'push codecs.client internal.client',                    'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
+        "testkit,               'log raft statemachine internal codecs',                 'agrona'",
         "partition,             'client',                                                'agrona'",
         "kv,                    'statemachine client push codecs.client',                'agrona'",
         "check,                 '',                                                      'agrona'",

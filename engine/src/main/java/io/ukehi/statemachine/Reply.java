@@ -18,7 +18,7 @@ public interface Reply
      */
     MutableDirectBuffer buffer(int capacity);
 
-    /** Sets the length of the reply in {@link #buffer(int)}, in bytes. */
+    /** Sets the length of the reply in bytes, at most the capacity given to {@link #buffer(int)} before. */
     void length(int length);
 
     /** The length set so far in bytes, 0 at first. */
@@ -29,5 +29,12 @@ public interface Reply
     {
         buffer(length).putBytes(0, source, offset, length);
         length(length);
+    }
+
+    /** Copies an answer. */
+    default void put(final byte[] bytes)
+    {
+        buffer(bytes.length).putBytes(0, bytes);
+        length(bytes.length);
     }
 }

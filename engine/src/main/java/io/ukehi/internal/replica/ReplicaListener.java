@@ -14,10 +14,14 @@ import org.agrona.DirectBuffer;
 public interface ReplicaListener extends RaftEvents, SessionListener
 {
     /** As {@link io.ukehi.internal.raft.RaftListener#onRoleChange}. */
-    void onRoleChange(Role role, long term, int leaderId);
+    default void onRoleChange(final Role role, final long term, final int leaderId)
+    {
+    }
 
     /** The replay has ended: the replica now takes part. */
-    void onRecovered();
+    default void onRecovered()
+    {
+    }
 
     /**
      * A command was committed and applied.
@@ -33,7 +37,9 @@ public interface ReplicaListener extends RaftEvents, SessionListener
     /**
      * Another entry was committed in the place of a command that was accepted here. The command will never be applied.
      */
-    void onSuperseded(long sessionId, long correlationId);
+    default void onSuperseded(final long sessionId, final long correlationId)
+    {
+    }
 
     /**
      * An accepted query has ended.
@@ -58,8 +64,12 @@ public interface ReplicaListener extends RaftEvents, SessionListener
     }
 
     /** The replica stops before the outcome of a command is known. */
-    void onAbandoned(long sessionId, long correlationId);
+    default void onAbandoned(final long sessionId, final long correlationId)
+    {
+    }
 
     /** A committed command names no sender and was skipped: {@link io.ukehi.internal.statemachine.CommandApplier}. */
-    void onMalformed(long index, long term, int payloadLength);
+    default void onMalformed(final long index, final long term, final int payloadLength)
+    {
+    }
 }

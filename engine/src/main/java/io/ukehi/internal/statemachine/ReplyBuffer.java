@@ -1,6 +1,5 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.Invariant;
 import io.ukehi.statemachine.Reply;
 import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;
@@ -49,8 +48,11 @@ final class ReplyBuffer implements Reply
     @Override
     public void length(final int newLength)
     {
-        Invariant.check(newLength >= 0 && newLength <= requested,
-            "a reply is no longer than the room asked for", newLength, requested);
+        if (newLength < 0 || newLength > requested)
+        {
+            throw new IllegalArgumentException("Reply.length(" + newLength + ") is not within the " + requested +
+                " bytes of its buffer: call Reply.buffer with the length first, or use Reply.put");
+        }
         length = newLength;
     }
 

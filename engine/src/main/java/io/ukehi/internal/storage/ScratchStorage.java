@@ -26,6 +26,12 @@ public final class ScratchStorage implements Storage
         names.addAll(List.of(base.list()));
     }
 
+    /** An empty directory. */
+    public ScratchStorage()
+    {
+        this.base = null;
+    }
+
     @Override
     public String[] list()
     {

@@ -1,0 +1,215 @@
+package io.ukehi.testkit;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.records.HardStateFile;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.storage.ScratchStorage;
+import io.ukehi.log.Durability;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.StateMachine;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A cluster of one with the engine's own replica, log and snapshots. It has no files, no threads and no clock. */
+final class MemberInMemory<M extends StateMachine> implements ReplicaListener
+{
+    private static final int MAX_LENGTH = 1023 * 1024;
+    private static final int HEADER_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
+    private static final long CLIENT_ID = 1;
+    /** No election and no heartbeat is due while a test lets time pass. */
+    private static final long YEAR_NS = TimeUnit.DAYS.toNanos(365);
+    private static final int MAX_IDLE_CYCLES = 100_000;
+
+    private final Supplier<M> factory;
+    private final ScratchStorage storage = new ScratchStorage();
+    private final HardStateFile hardState = HardStateFile.open(storage);
+    private final SnapshotStore snapshots = SnapshotStore.open(
+        new ScratchStorage(), new SnapshotConfig(1, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
+    private final SegmentedLog log;
+    M machine;
+    Replica replica;
+    /** The wall clock. The monotonic clock is ahead of it by the time that snapshots have taken. */
+    long nowNs;
+    private long writingNs;
+    /** Id of the client's session; 0 while it has none. */
+    long sessionId;
+    private long sequence;
+    private byte[] answer;
+
+    MemberInMemory(final Supplier<M> factory, final long epochNs)
+    {
+        this.factory = factory;
+        nowNs = epochNs;
+        log = SegmentedLog.open(storage, new LogConfig().segmentLength(2 * 1024 * 1024)
+            .maxPayloadLength(HEADER_LENGTH + MAX_LENGTH).durability(Durability.ASYNC).logId(1), () -> nowNs);
+    }
+
+    /** Starts a new state machine from the newest snapshot, if there is one, and the log. */
+    void start()
+    {
+        final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
+        config.newIdentity = 1;
+        config.heartbeatIntervalNs = YEAR_NS;
+        config.electionTimeoutMinNs = 2 * YEAR_NS;
+        config.electionTimeoutMaxNs = 3 * YEAR_NS;
+        if (null != snapshots.newest())
+        {
+            final byte[] members = snapshots.newest().members();
+            config.configuration(
+                Configuration.decode(new UnsafeBuffer(members), 0, members.length), snapshots.newest().index());
+        }
+        machine = Objects.requireNonNull(factory.get(), "the factory of state machines returned null");
+        machine.onMemoryPlan(1, 0);
+        replica = new Replica(
+            config, log, hardState, DoubtStore.NONE, message -> false, machine,
+            new ReplicaLimits(Math.max(MAX_LENGTH, machine.maxReplyLength())), this)
+            .snapshots(snapshots, SnapshotPolicy.BY_HAND);
+        replica.start();
+        runUntil(() -> Role.LEADER == replica.raft().role());
+    }
+
+    byte[] apply(final byte[] command)
+    {
+        if (command.length > MAX_LENGTH)
+        {
+            throw new IllegalArgumentException("a command has at most " + MAX_LENGTH + " bytes: " + command.length);
+        }
+        if (0 == sessionId)
+        {
+            sequence = 0;
+            runUntil(() -> replica.gate().open(CLIENT_ID) >= 0);
+        }
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[HEADER_LENGTH + command.length]);
+        new SessionCommandEntryEncoder().wrap(payload, 0).sessionId(sessionId).sequence(++sequence)
+            .firstUnanswered(sequence);
+        payload.putBytes(HEADER_LENGTH, command);
+        runUntil(() -> replica.gate().propose(CLIENT_ID, payload, 0, payload.capacity()) >= 0);
+        return answer;
+    }
+
+    byte[] query(final byte[] query)
+    {
+        answer = null;
+        check(replica.query(
+            CLIENT_ID, 1, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(query), 0, query.length));
+        runUntil(() -> null != answer);
+        return answer;
+    }
+
+    private static void check(final QueryCode code)
+    {
+        if (QueryCode.ANSWERED != code)
+        {
+            throw new AssertionError("the query was not answered: " + code);
+        }
+    }
+
+    /** Lets time pass up to an instant, and stops at each timer's deadline. */
+    void advanceTo(final long untilNs)
+    {
+        while (nowNs < untilNs)
+        {
+            nowNs += Math.clamp(replica.quietUntilNs() - nowNs - writingNs, 1, untilNs - nowNs);
+            runUntil(() -> true);
+        }
+    }
+
+    /** Takes a snapshot before a restart. Returns false if the state machine has none. */
+    boolean takeSnapshot()
+    {
+        // Writing is limited by a rate, so time must pass. A follower fires no timers meanwhile.
+        replica.raft().stepDown();
+        final long index = replica.appliedIndex();
+        runUntil(() ->
+        {
+            writingNs += TimeUnit.MILLISECONDS.toNanos(1);
+            return replica.snapshotIndex() >= index || !replica.takeSnapshot();
+        });
+        return replica.snapshotIndex() >= index;
+    }
+
+    /** Runs cycles until a step succeeds, and then until all work is done. */
+    void runUntil(final BooleanSupplier step)
+    {
+        boolean isDone = false;
+        for (int idleCount = 0; idleCount < MAX_IDLE_CYCLES; idleCount++)
+        {
+            replica.onCycle(nowNs + writingNs, nowNs);
+            isDone = isDone || step.getAsBoolean();
+            final int workCount = replica.doWork() + log.flusher().doWork() + snapshots.worker().doWork();
+            if (isDone && 0 == workCount && replica.isQuiet())
+            {
+                return;
+            }
+            idleCount = workCount > 0 ? 0 : idleCount;
+        }
+        throw new AssertionError("the replica makes no progress at index " + replica.appliedIndex());
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header,
+        final DirectBuffer reply,
+        final int offset,
+        final int length,
+        final boolean isProposedHere)
+    {
+        answer = new byte[length];
+        reply.getBytes(offset, answer);
+    }
+
+    @Override
+    public void onQuery(
+        final long clientId,
+        final long correlationId,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+        check(code);
+        onCommitted(null, reply, offset, length, true);
+    }
+
+    @Override
+    public void onSessionOpened(final long clientId, final SessionState session)
+    {
+        sessionId = session.id();
+    }
+
+    @Override
+    public void onSessionClosed(final SessionState session, final boolean isExpired)
+    {
+        sessionId = 0;
+    }
+
+    void closeSession()
+    {
+        runUntil(() -> replica.gate().close(CLIENT_ID) >= 0);
+    }
+
+    @Override
+    public void onRefused(final int fromId, final String reason)
+    {
+        throw new IllegalStateException("a member without peers has refused a message: " + reason);
+    }
+}

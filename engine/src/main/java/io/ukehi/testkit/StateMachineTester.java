@@ -1,0 +1,184 @@
+package io.ukehi.testkit;
+
+import io.ukehi.internal.statemachine.PushReader;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Runs a state machine in a unit test, on the calling thread, without files, network or waiting.
+ * <pre>
+ *   var tester = new StateMachineTester&lt;&gt;(Counter::new);
+ *   tester.apply("add 5".getBytes());
+ *   tester.advance(Duration.ofHours(1));
+ *   tester.restart();
+ *   assertEquals(5, tester.machine().total());
+ * </pre>
+ * The tester gives everything to <b>two</b> state machines, each on the engine's own replica. After each step it
+ * compares their replies, {@link StateMachine#stateDigest() digests} and messages, and throws {@link AssertionError} if
+ * they differ. So it finds a state machine that depends on a clock or on randomness, and a snapshot that leaves
+ * something out. An exception of the state machine arrives as a {@link StateMachineException}.
+ * <p>
+ * Commands have up to 1023 KiB. Their log stays in memory. One thread.
+ *
+ * @param <M> the state machine.
+ */
+public final class StateMachineTester<M extends StateMachine>
+{
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+    /** The first one restarts from snapshots, the second one replays the whole log. */
+    private final List<MemberInMemory<M>> members;
+
+    /** @param factory makes a new state machine with an empty state at each call. */
+    public StateMachineTester(final Supplier<M> factory)
+    {
+        final long epochNs = ChronoUnit.NANOS.between(Instant.EPOCH, START);
+        members = List.of(new MemberInMemory<>(factory, epochNs), new MemberInMemory<>(factory, epochNs));
+        members.forEach(MemberInMemory::start);
+        if (machine() == members.getLast().machine)
+        {
+            throw new IllegalArgumentException("the factory must make a new state machine at each call");
+        }
+    }
+
+    /** The state machine, to look at. It is another object after each {@link #restart()}. */
+    public M machine()
+    {
+        return members.getFirst().machine;
+    }
+
+    /** Applies a client's command, and returns the reply. The first command opens the client's session. */
+    public byte[] apply(final byte[] command)
+    {
+        return compared("replies to a command", member -> List.of(member.apply(command))).getFirst();
+    }
+
+    /** Returns the answer of {@link StateMachine#onQuery}. */
+    public byte[] query(final byte[] query)
+    {
+        return compared("answers to a query", member -> List.of(member.query(query))).getFirst();
+    }
+
+    /** The cluster's time. It begins with the year 2030, and stands still unless {@link #advance} moves it. */
+    public Instant now()
+    {
+        return Instant.EPOCH.plusNanos(members.getFirst().nowNs);
+    }
+
+    /** Lets the cluster's time pass. Each timer fires at its deadline, also one that another timer sets. */
+    public void advance(final Duration time)
+    {
+        if (time.isNegative())
+        {
+            throw new IllegalArgumentException("time never goes back: " + time);
+        }
+        final long untilNs = Math.addExact(members.getFirst().nowNs, time.toNanos());
+        members.forEach(member -> member.advanceTo(untilNs));
+        compareStates("after timers");
+    }
+
+    /** Ends the client's session, as when the client closes or is lost. The next command opens another one. */
+    public void closeSession()
+    {
+        members.forEach(MemberInMemory::closeSession);
+        compareStates("after the end of a session");
+    }
+
+    /** The messages that the state machine has pushed to the client's present session, oldest first. */
+    public List<byte[]> pushed()
+    {
+        return compared("messages to the client", member -> 0 == member.sessionId ?
+            List.of() : read(PushReader.ofSession(member.replica.pushes(), member.sessionId, 1)));
+    }
+
+    /** The messages that the state machine has published on a topic, oldest first; the newest 16 MiB of them. */
+    public List<byte[]> published(final long topic)
+    {
+        return compared("messages of topic " + topic,
+            member -> read(PushReader.ofTopic(member.replica.pushes(), topic, 1)));
+    }
+
+    /**
+     * Takes a snapshot, and replaces both state machines. One loads the snapshot, and the other applies all commands
+     * again. Timers, the session and messages stay, as in a cluster.
+     *
+     * @return false if the state machine has no snapshots. Then both apply all commands again.
+     */
+    public boolean restart()
+    {
+        final boolean hasSnapshot = members.getFirst().takeSnapshot();
+        final long digest = machine().stateDigest();
+        for (final MemberInMemory<M> member : members)
+        {
+            member.replica.stop();
+            member.start();
+        }
+        if (digest != machine().stateDigest())
+        {
+            throw new AssertionError("the digest was " + digest + " before the restart, and is " +
+                machine().stateDigest() + " after it: " +
+                (hasSnapshot ? "the snapshot leaves something out" : "the state depends on more than the commands"));
+        }
+        compareStates("after a restart");
+        return hasSnapshot;
+    }
+
+    private static List<byte[]> read(final PushReader reader)
+    {
+        final List<byte[]> messages = new ArrayList<>();
+        for (int found = reader.poll(); PushReader.NONE != found; found = reader.poll())
+        {
+            if (PushReader.MESSAGE == found)
+            {
+                messages.add(new byte[reader.length()]);
+                reader.buffer().getBytes(reader.offset(), messages.getLast());
+            }
+            if (PushReader.LATER != found)
+            {
+                reader.next();
+            }
+        }
+        return messages;
+    }
+
+    private List<byte[]> compared(final String what, final Function<MemberInMemory<M>, List<byte[]>> step)
+    {
+        final List<byte[]> first = step.apply(members.getFirst());
+        final List<byte[]> second = step.apply(members.getLast());
+        if (!Arrays.deepEquals(first.toArray(), second.toArray()))
+        {
+            throw difference(what + " differ: " + hex(first) + " and " + hex(second));
+        }
+        compareStates("after equal " + what);
+        return first;
+    }
+
+    private static List<String> hex(final List<byte[]> messages)
+    {
+        return messages.stream().map(bytes -> HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 64))).toList();
+    }
+
+    private void compareStates(final String when)
+    {
+        if (members.getFirst().replica.stateDigest() != members.getLast().replica.stateDigest())
+        {
+            throw difference("states differ " + when);
+        }
+    }
+
+    private AssertionError difference(final String text)
+    {
+        return new AssertionError("two state machines got the same commands up to index " +
+            members.getFirst().replica.appliedIndex() + ", but their " + text + ". Look for a clock, randomness, the " +
+            "order of a hash map, a static field, or a snapshot that leaves something out");
+    }
+}
