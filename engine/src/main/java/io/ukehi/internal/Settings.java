@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.agrona.BitUtil;
 
 /**
  * The values of settings: from the program, or else from system properties, the environment or the default. Wrong ones
@@ -23,6 +24,7 @@ public final class Settings
      */
     public Settings(final SettingList declared, final Map<String, String> environment)
     {
+        checkJvm();
         this.declared = declared;
         for (final Setting<?> setting : declared)
         {
@@ -32,6 +34,17 @@ public final class Settings
             {
                 read(setting, text.trim());
             }
+        }
+    }
+
+    /** Every node and every client begins with its settings. Without this check Agrona fails with a bare error. */
+    private static void checkJvm()
+    {
+        final Module agrona = BitUtil.class.getModule();
+        if (!Object.class.getModule().isExported("jdk.internal.misc", agrona))
+        {
+            throw new IllegalStateException("Agrona's buffers need an option of the JVM. Start it with " +
+                "--add-opens=java.base/jdk.internal.misc=" + (agrona.isNamed() ? agrona.getName() : "ALL-UNNAMED"));
         }
     }
 

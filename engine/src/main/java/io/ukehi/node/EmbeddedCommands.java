@@ -106,6 +106,12 @@ final class EmbeddedCommands
         return put(nextCorrelationId.getAndIncrement(), buffer, offset, length);
     }
 
+    /** Whether a command came by {@link #submit}. */
+    boolean hasFuture(final long correlationId)
+    {
+        return futures.containsKey(correlationId);
+    }
+
     /** Any thread: as {@link UkehiNode#submit}. */
     CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {

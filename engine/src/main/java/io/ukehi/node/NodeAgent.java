@@ -41,6 +41,9 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final long MIN_SLEEP_NS = 1_000_000L;
     private static final long WAKE_SLACK_NS = 10_000_000L;
 
+    /** Longer than the default wait for witnesses. */
+    private static final long FIRST_LEADER_PATIENCE_NS = TimeUnit.SECONDS.toNanos(15);
+
     private final String name;
     private final NodeDriver driver;
     private final NodeAeron aeron;
@@ -67,6 +70,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private volatile Throwable failure;
     private boolean isInterrupted;
     private boolean isSleeping;
+    private long startNs;
     private long wakeNs;
     private long cycleCount;
     /** Whether the node sleeps, or slept, with nothing left to do. Written by the duty cycle. */
@@ -106,7 +110,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         {
             gateway.onLeader(0, RaftListener.NO_LEADER, false, true);
             replica.start();
-            times.start(clock.nanoTime());
+            startNs = clock.nanoTime();
+            times.start(startNs);
         }
         catch (final Throwable thrown)
         {
@@ -326,27 +331,35 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return times.commitTimes();
     }
 
+    /** Returns false if the command has to wait for a later cycle. */
     private boolean proposeCommand(
         final long correlationId, final DirectBuffer payload, final int offset, final int length)
     {
         final long result = replica.propose(payload, offset, length);
-        if (Refusal.BACK_PRESSURED.is(result))
+        if (result > 0)
         {
-            return false;
+            return true;
         }
-        if (Refusal.NOT_LEADER.is(result))
+        final CommandOutcome outcome = switch (Refusal.of(result))
         {
-            commands.onEnded(correlationId, CommandOutcome.NOT_LEADER);
-        }
-        else if (Refusal.RECOVERING.is(result))
+            case BACK_PRESSURED -> null;
+            case NOT_LEADER -> awaitsFirstLeader(correlationId) ? null : CommandOutcome.NOT_LEADER;
+            case RECOVERING -> awaitsFirstLeader(correlationId) ? null : CommandOutcome.RECOVERING;
+            case STORAGE_FULL -> CommandOutcome.STORAGE_FULL;
+            default -> throw new IllegalStateException("no command is refused as " + Refusal.of(result));
+        };
+        if (null != outcome)
         {
-            commands.onEnded(correlationId, CommandOutcome.RECOVERING);
+            commands.onEnded(correlationId, outcome);
         }
-        else if (Refusal.STORAGE_FULL.is(result))
-        {
-            commands.onEnded(correlationId, CommandOutcome.STORAGE_FULL);
-        }
-        return true;
+        return null != outcome;
+    }
+
+    /** A program may submit right after the launch. A caller of {@code offer} wants its answer at once. */
+    private boolean awaitsFirstLeader(final long correlationId)
+    {
+        return !events.hasKnownLeader && clock.nanoTime() - startNs < FIRST_LEADER_PATIENCE_NS &&
+            commands.hasFuture(correlationId);
     }
 
     private boolean isClientPresent(final long clientId)

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.aeron.CommonContext;
 import io.ukehi.fencing.FencingToken;
@@ -33,6 +34,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +62,9 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * then from the default. Times are in nanoseconds here and have a unit in properties ({@code 150ms}); sizes are in
  * bytes here and may have a unit there ({@code 64m}).
  * <p>
- * A context belongs to one node.
+ * A first program needs only {@link #alone()} and {@link #stateMachine(StateMachine)}. A cluster needs
+ * {@link #memberId(int)}, {@link #members(String)} and {@link #dataDirectory(Path)} instead of the first. A context
+ * belongs to one node.
  */
 public final class NodeContext
 {
@@ -137,6 +141,12 @@ public final class NodeContext
     public String members()
     {
         return settings.get(MEMBERS);
+    }
+
+    /** Makes this node member 1 of a cluster of one, at {@code localhost:9001:9101}: for a first program or a test. */
+    public NodeContext alone()
+    {
+        return memberId(1).members("1=localhost:9001:9101");
     }
 
     public static final String LISTEN_HOST_PROP_NAME = "ukehi.listen.host";
@@ -307,6 +317,12 @@ public final class NodeContext
         return settings.get(ELECTION_TIMEOUT_MAX);
     }
 
+    /** Sets the shortest and the longest election timeout. */
+    public NodeContext electionTimeout(final Duration min, final Duration max)
+    {
+        return electionTimeoutMinNs(NANOSECONDS.convert(min)).electionTimeoutMaxNs(NANOSECONDS.convert(max));
+    }
+
     public static final String HEARTBEAT_INTERVAL_PROP_NAME = "ukehi.heartbeat.interval";
     static final Setting<Long> HEARTBEAT_INTERVAL = ALL.time(HEARTBEAT_INTERVAL_PROP_NAME, 50 * MS, 1, HOUR);
 
@@ -322,6 +338,12 @@ public final class NodeContext
     public long heartbeatIntervalNs()
     {
         return settings.get(HEARTBEAT_INTERVAL);
+    }
+
+    /** As {@link #heartbeatIntervalNs(long)}. */
+    public NodeContext heartbeatInterval(final Duration value)
+    {
+        return heartbeatIntervalNs(NANOSECONDS.convert(value));
     }
 
     public static final String LEADER_PRIORITY_PROP_NAME = "ukehi.leader.priority";
@@ -573,6 +595,12 @@ public final class NodeContext
         return settings.get(DATA_DIR);
     }
 
+    /** As {@link #dataDirectoryName(String)}. */
+    public NodeContext dataDirectory(final Path directory)
+    {
+        return dataDirectoryName(directory.toString());
+    }
+
     public static final String DURABILITY_PROP_NAME = "ukehi.durability";
     static final Setting<Durability> DURABILITY = ALL.choice(DURABILITY_PROP_NAME, Durability.BATCH);
 
@@ -730,6 +758,12 @@ public final class NodeContext
     public long snapshotIntervalNs()
     {
         return settings.get(SNAPSHOT_INTERVAL);
+    }
+
+    /** As {@link #snapshotIntervalNs(long)}. */
+    public NodeContext snapshotInterval(final Duration value)
+    {
+        return snapshotIntervalNs(NANOSECONDS.convert(value));
     }
 
     public static final String SNAPSHOT_MIN_ENTRIES_PROP_NAME = "ukehi.snapshot.min.entries";
@@ -890,6 +924,12 @@ public final class NodeContext
         return settings.get(SESSION_TIMEOUT);
     }
 
+    /** As {@link #sessionTimeoutNs(long)}. */
+    public NodeContext sessionTimeout(final Duration value)
+    {
+        return sessionTimeoutNs(NANOSECONDS.convert(value));
+    }
+
     public static final String SESSION_COMMAND_LIMIT_PROP_NAME = "ukehi.session.command.limit";
     static final Setting<Long> SESSION_COMMAND_LIMIT = ALL.number(
         SESSION_COMMAND_LIMIT_PROP_NAME, SessionLimits.DEFAULT.replyLimit(), 1, 64 * 1024);
@@ -1000,6 +1040,12 @@ public final class NodeContext
     public Idle idleStrategyName()
     {
         return settings.get(IDLE_STRATEGY);
+    }
+
+    /** As {@link #idleStrategyName(Idle)}. */
+    public NodeContext idle(final Idle value)
+    {
+        return idleStrategyName(value);
     }
 
     public static final String HTTP_ENDPOINT_PROP_NAME = "ukehi.http.endpoint";

@@ -406,7 +406,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     }
 
     /** The thread that runs the duty cycle; null if there is none. */
-    private Thread runner()
+    Thread runner()
     {
         return null == invokedCycle ? agentThread : invokedCycle.runner();
     }

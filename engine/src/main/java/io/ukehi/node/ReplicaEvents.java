@@ -38,6 +38,8 @@ final class ReplicaEvents implements ReplicaListener
     private Replica replica;
     private NodeAdmin admin;
     private Role role = Role.FOLLOWER;
+    /** Whether this node has known a leader since its start. */
+    boolean hasKnownLeader;
     /** Messages and entries that no correct member sends or writes. */
     long refusedCount;
     /** Damaged entries that were repaired. */
@@ -74,6 +76,7 @@ final class ReplicaEvents implements ReplicaListener
     public void onRoleChange(final Role newRole, final long term, final int leaderId)
     {
         role = newRole;
+        hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
         counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica.raft()).value());
         counters.set(NodeCounters.Kind.TERM, term);
         counters.set(NodeCounters.Kind.LEADER_ID, leaderId);

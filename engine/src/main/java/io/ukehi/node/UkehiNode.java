@@ -4,21 +4,24 @@ import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.replica.Replica;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A running member of a cluster, embedded in this process.
+ * A running member of a cluster, embedded in this process. Only the leader takes commands here: to send from any
+ * member, use a client of {@code io.ukehi.client}, which finds the leader.
  * <pre>
- *   try (UkehiNode node = UkehiNode.launch(new NodeContext()
- *       .memberId(1)
- *       .members("1=localhost:9001:9101,2=localhost:9002:9102,3=localhost:9003:9103")
- *       .stateMachine(new MyStateMachine())))
+ *   try (UkehiNode node = UkehiNode.launch(new NodeContext().alone().stateMachine(new MyStateMachine())))
  *   {
- *       node.submit(buffer, 0, length).thenAccept(result -&gt; ...);
+ *       CommandResult result = node.submit(bytes).get();
  *   }
  * </pre>
+ * Close the node when the process gets SIGTERM, in a shutdown hook. Then a leader hands over before it stops.
  * All methods but {@link #invoke()} may be called by any thread.
  */
 public final class UkehiNode implements AutoCloseable
@@ -81,13 +84,56 @@ public final class UkehiNode implements AutoCloseable
     }
 
     /**
-     * Passes a command to the node. The future completes with its result, or fails with {@link RefusedCommandException}
-     * if the node did not accept it. Its callbacks run on the duty-cycle thread unless they are asynchronous, and must
-     * not block.
+     * Passes a command to the node, which must lead. The future completes with its result, or fails with
+     * {@link RefusedCommandException} if the node did not accept it. Its callbacks run on the duty-cycle thread unless
+     * they are asynchronous, and must not block.
+     * <p>
+     * In the first 15 seconds after the launch, a command waits until the node knows its first leader. Later commands
+     * of {@link #offer} wait behind it.
      */
     public CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {
         return handedOver(parts.commands.submit(buffer, offset, length));
+    }
+
+    /** As {@link #submit(DirectBuffer, int, int)}. */
+    public CompletableFuture<CommandResult> submit(final byte[] command)
+    {
+        return submit(new UnsafeBuffer(command), 0, command.length);
+    }
+
+    /**
+     * Waits until this member knows a leader, which may be another member.
+     *
+     * @return member id of the leader.
+     * @throws TimeoutException      if there is none in time, as when a majority of the members is not running.
+     * @throws IllegalStateException if the node has stopped, or if this thread runs the node.
+     */
+    public int awaitLeader(final Duration timeout) throws InterruptedException, TimeoutException
+    {
+        final long startNs = System.nanoTime();
+        int leaderId;
+        while ((leaderId = leaderId()) < 0)
+        {
+            if (isStopped() || Thread.currentThread() == parts.runner())
+            {
+                throw new IllegalStateException(
+                    isStopped() ? "the node has stopped" : "the thread that runs the node cannot wait", failure());
+            }
+            if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout))
+            {
+                throw new TimeoutException("member " + context.memberId() + " is " + role() + " and knows no leader " +
+                    "after " + timeout.toMillis() + " ms. A majority of these must run: " + context.members());
+            }
+            Thread.sleep(1);
+        }
+        return leaderId;
+    }
+
+    /** Asks the state machine, on any member. The answer includes everything that was committed before the call. */
+    public CompletableFuture<QueryResult> query(final byte[] query)
+    {
+        return query(Consistency.FOLLOWER, 0, new UnsafeBuffer(query), 0, query.length);
     }
 
     /**
