@@ -6,7 +6,7 @@ import java.util.List;
  * A rule broken on purpose: some text of one source file replaced by other text.
  *
  * @param rule  that is broken, in a few words.
- * @param row   of the fault catalogue that tells of such a bug.
+ * @param row   of the rule in {@code rules.md}.
  * @param file  below {@code io/ukehi}, without {@code .java}.
  * @param edits each of which fits at exactly one place.
  */

@@ -3,7 +3,7 @@ package io.ukehi.sim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rules that are broken to see whether anybody notices. Rows are those of the fault catalogue. */
+/** The rules that are broken to see whether anybody notices. Rows are those of {@code rules.md}. */
 final class MutantCatalogue
 {
     private static final List<Mutant> MUTANTS = new ArrayList<>();

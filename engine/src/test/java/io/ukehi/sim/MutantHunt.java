@@ -26,7 +26,7 @@ final class MutantHunt
             return Arrays.stream(seeds).allMatch(needed -> needed > 0);
         }
 
-        /** A row of a table: rule, row of the fault catalogue, seeds needed (median and most), and the violation. */
+        /** A row of a table: rule, its number, seeds needed (median and most), and the violation. */
         @Override
         public String toString()
         {

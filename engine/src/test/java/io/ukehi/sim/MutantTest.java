@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Who tests the simulator: rules of the production code broken on purpose, each of which the swarm has to notice. Every
  * run hunts a few, by its seed. {@code -Dukehi.sim.mutants=all} hunts all of them, a part of a rule's name those that
- * have it, and {@code -Dukehi.sim.bases=5} hunts from so many first seeds. What it prints is a table: rule, row of the
- * fault catalogue, seeds needed (median and most), and what gave it away.
+ * have it, {@code #12} those of a row, and {@code -Dukehi.sim.bases=5} hunts from so many first seeds. What it prints
+ * is a table: rule, row of {@code rules.md}, seeds needed (median and most), and what gave it away.
  */
 class MutantTest
 {
@@ -38,7 +38,7 @@ class MutantTest
         }
         else if (!"all".equals(WHICH))
         {
-            mutants.removeIf(mutant -> !mutant.rule().contains(WHICH));
+            mutants.removeIf(mutant -> !mutant.rule().contains(WHICH) && !WHICH.equals("#" + mutant.row()));
         }
         assertFalse(mutants.isEmpty(), "no rule is called " + WHICH);
         System.out.println("ukehi.sim.seed=" + BASE + ", " + mutants.size() + " mutants");
