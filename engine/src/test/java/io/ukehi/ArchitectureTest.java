@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
+import io.ukehi.example.Manual;
 import io.ukehi.internal.ChunksAhead;
 import io.ukehi.internal.DriverDirectory;
 import io.ukehi.internal.ErrorPrinter;
@@ -170,6 +171,16 @@ class ArchitectureTest
         final Stream<String> known = Stream.concat(Stream.of(BASICS), PARTS.stream().map(ArchitectureTest::packageOf));
         classes().should().resideInAnyPackage(known.toArray(String[]::new)).check(ENGINE);
         assertTrue(ENGINE.size() > 100, "the classes were found");
+    }
+
+    @Test
+    void shouldDescribeEveryPackageInTheManual()
+    {
+        final Stream<String> described = Manual.rows(Manual.section(Manual.page("architecture.md"), "Packages"))
+            .stream().map(List::getFirst);
+        final Stream<String> present = ENGINE.stream().map(JavaClass::getPackageName)
+            .filter(name -> !name.contains(".codecs")).map(name -> name.substring(BASE.length() + 1));
+        assertEquals(present.distinct().sorted().toList(), described.sorted().toList());
     }
 
     @Test

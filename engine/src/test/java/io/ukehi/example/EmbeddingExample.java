@@ -6,6 +6,7 @@ import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -46,9 +47,8 @@ public final class EmbeddingExample implements StateMachine
 
     static String change(final UkehiNode node, final long amount) throws Exception
     {
-        final UnsafeBuffer command = new UnsafeBuffer(new byte[Long.BYTES]);
-        command.putLong(0, amount, ORDER);
-        final CommandResult result = node.submit(command, 0, Long.BYTES).get();
+        final byte[] command = ByteBuffer.allocate(Long.BYTES).order(ORDER).putLong(amount).array();
+        final CommandResult result = node.submit(command).get();
         return switch (result.outcome())
         {
             case COMMITTED -> "reply " + new UnsafeBuffer(result.reply()).getLong(0, ORDER) + " at " + result.index();
@@ -62,6 +62,8 @@ public final class EmbeddingExample implements StateMachine
         final String members = "1=localhost:9001:9101,2=localhost:9002:9102,3=localhost:9003:9103";
         try (UkehiNode node = UkehiNode.launch(context(Integer.parseInt(args[0]), members)))
         {
+            // On SIGTERM a leader hands over before it stops.
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close));
             while (!node.isStopped())
             {
                 Thread.sleep(1000);
@@ -70,7 +72,6 @@ public final class EmbeddingExample implements StateMachine
                     System.out.println(change(node, 100) + "; " + change(node, -30));
                 }
             }
-            System.err.println("stopped by " + node.failure());
         }
     }
 }

@@ -1,12 +1,18 @@
 package io.ukehi.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.FreePorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the README shows works as it stands there. */
 class ReadmeTest
@@ -14,8 +20,49 @@ class ReadmeTest
     private static final Path README = Path.of(System.getProperty("basedir", "."), "..", "README.md");
 
     @Test
-    void shouldShowAProgramThatCompiles(@TempDir final Path directory) throws IOException
+    @Timeout(120)
+    void shouldShowAShortProgramThatRuns(@TempDir final Path directory) throws Exception
     {
-        assertEquals(1, PagePrograms.compile(Files.readString(README), directory));
+        final String program = between("```java\n", "```");
+        assertTrue(program.lines().count() <= 10, program);
+        // Other tests may use the default ports.
+        final int[] ports = FreePorts.draw(2);
+        Files.writeString(directory.resolve("Hello.java"),
+            program.replace("alone()", "alone().members(\"1=localhost:" + ports[0] + ":" + ports[1] + "\")"));
+        final String shown = between("\njava ", "\n");
+        final String first = between("It prints `", "`") + "\n";
+        assertEquals(first, run(shown, directory));
+        final String second = run(shown, directory);
+        assertTrue(second.startsWith(first) && 2 == second.lines().count(), second);
+        assertTrue(run(shown.replaceFirst("--add-opens\\S* ", ""), directory)
+            .contains("Start it with " + shown.split(" ")[0]));
+    }
+
+    private static String between(final String start, final String end) throws IOException
+    {
+        final String page = Files.readString(README);
+        final int from = page.indexOf(start) + start.length();
+        return page.substring(from, page.indexOf(end, from));
+    }
+
+    /** The jars are not built yet when this test runs, so it uses its own class path. */
+    private static String run(final String arguments, final Path directory) throws Exception
+    {
+        final List<String> command = new ArrayList<>(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1"));
+        for (final String argument : arguments.split(" "))
+        {
+            command.add(argument.startsWith("'engine") ? System.getProperty("java.class.path") : argument);
+        }
+        final Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true)
+            .start();
+        try
+        {
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+        finally
+        {
+            process.destroyForcibly().waitFor();
+        }
     }
 }
