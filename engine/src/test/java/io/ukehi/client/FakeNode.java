@@ -248,7 +248,7 @@ public final class FakeNode implements AutoCloseable
         redirect.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).term(term).leaderId(leaderId)
             .identity(identity);
-        send(ofItsVersion(redirect.limit(), Long.BYTES));
+        send(ofItsVersion(redirect.limit(), RedirectEncoder.identityEncodingOffset()));
     }
 
     void closeSession()
@@ -370,20 +370,19 @@ public final class FakeNode implements AutoCloseable
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(correlationId)
             .term(term).nodeId(nodeId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
-            .identity(identity);
-        send(ofItsVersion(connectReply.limit(), Long.BYTES));
+            .identity(identity).groupCount(1);
+        send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }
 
-    /** Cuts off what version 2 has appended to a message that is nothing but a block; returns its length. */
-    private int ofItsVersion(final int length, final int appended)
+    /** Cuts off what later versions have appended to a message that is nothing but a block; returns its length. */
+    private int ofItsVersion(final int length, final int firstBlockLength)
     {
         if (!isOld)
         {
             return length;
         }
-        headerEncoder.wrap(buffer, 0)
-            .blockLength(length - appended - MessageHeaderEncoder.ENCODED_LENGTH).version(1);
-        return length - appended;
+        headerEncoder.wrap(buffer, 0).blockLength(firstBlockLength).version(1);
+        return MessageHeaderEncoder.ENCODED_LENGTH + firstBlockLength;
     }
 
     /** Tells its client who the members are. */
@@ -443,8 +442,8 @@ public final class FakeNode implements AutoCloseable
             .snapshotIndex(12).snapshotTakenBytes(13).nodeId(nodeId).leaderId(leaderId).sessionCount(2)
             .snapshotSentPercent(14).snapshotReceivedPercent(15).snapshotLoadedPercent(-1)
             .role(leaderId == nodeId ? NodeRole.LEADER : NodeRole.FOLLOWER)
-            .identity(identity);
-        final int length = ofItsVersion(status.limit(), Long.BYTES);
+            .identity(identity).stateSize(-1).stateLimit(-1).clusterTimeNs(0);
+        final int length = ofItsVersion(status.limit(), StatusReplyEncoder.identityEncodingOffset());
         answerOn(message.responseStreamId(), message.responseChannel());
         send(length);
     }
