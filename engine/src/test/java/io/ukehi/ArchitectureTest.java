@@ -109,11 +109,11 @@ class ArchitectureTest
         "internal.trial,        'check client codecs.client kv log internal',            'agrona histogram'",
         "push,                  '',                                                      'agrona'",
         "internal.client,       'push codecs.client internal.aeron',                     'agrona aeron'",
-        "client,                'push codecs.client internal.client',                    'agrona aeron'",
+        "client,                'push raft codecs.client internal.client',               'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
         "testkit,               'log raft statemachine internal codecs',                 'agrona'",
         "partition,             'client',                                                'agrona'",
-        "kv,                    'statemachine client push codecs.client',                'agrona'",
+        "kv,                    'statemachine client push raft codecs.client',           'agrona'",
         "check,                 '',                                                      'agrona'",
         "codecs,                '',                                                      'agrona'",
     })

@@ -1,6 +1,8 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.AdminOutcome;
 
 /**
  * The answer to an operator's request.
@@ -10,6 +12,12 @@ import io.ukehi.codecs.client.AdminCode;
  */
 public record AdminAnswer(AdminCode code, String text)
 {
+    /** The code as a constant of the API. */
+    public AdminOutcome outcome()
+    {
+        return Codes.as(AdminOutcome.class, code);
+    }
+
     /** Whether it is done or has begun. */
     public boolean isSuccess()
     {

@@ -1,16 +1,20 @@
 package io.ukehi.client;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAddress;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,24 +129,35 @@ public final class ClientContext
         return set(AERON_DIR, value);
     }
 
+    public ClientContext aeronDirectory(final Path value)
+    {
+        return aeronDirectoryName(value.toString());
+    }
+
     public String aeronDirectoryName()
     {
         return settings.get(AERON_DIR);
     }
 
     public static final String EMBEDDED_DRIVER_PROP_NAME = "ukehi.client.embedded.driver";
+    /** @deprecated The default depends on other settings: see {@link #embeddedDriver(boolean)}. */
+    @Deprecated
     public static final boolean EMBEDDED_DRIVER_DEFAULT = false;
-    static final Setting<Boolean> EMBEDDED_DRIVER = ALL.flag(EMBEDDED_DRIVER_PROP_NAME, EMBEDDED_DRIVER_DEFAULT);
+    static final Setting<Boolean> EMBEDDED_DRIVER = ALL.flag(EMBEDDED_DRIVER_PROP_NAME, true);
 
-    /** The client starts its own media driver, with one thread. */
+    /**
+     * The client starts its own media driver. If this is not set, it does so unless it is given an Aeron client or a
+     * directory, uses IPC, or finds a running driver in Aeron's default directory.
+     */
     public ClientContext embeddedDriver(final boolean value)
     {
         return set(EMBEDDED_DRIVER, value);
     }
 
+    /** If it is not set: false until {@link #conclude()} has decided. */
     public boolean embeddedDriver()
     {
-        return settings.get(EMBEDDED_DRIVER);
+        return settings.isSet(EMBEDDED_DRIVER) ? settings.get(EMBEDDED_DRIVER) : needsOwnDriver;
     }
 
     public static final String DRIVER_INVOKER_PROP_NAME = "ukehi.client.driver.invoker";
@@ -207,6 +222,11 @@ public final class ClientContext
         return set(CONNECT_TIMEOUT, value);
     }
 
+    public ClientContext connectTimeout(final Duration value)
+    {
+        return connectTimeoutNs(TimeUnit.NANOSECONDS.convert(value));
+    }
+
     public long connectTimeoutNs()
     {
         return settings.get(CONNECT_TIMEOUT);
@@ -220,6 +240,11 @@ public final class ClientContext
     public ClientContext messageTimeoutNs(final long value)
     {
         return set(MESSAGE_TIMEOUT, value);
+    }
+
+    public ClientContext messageTimeout(final Duration value)
+    {
+        return messageTimeoutNs(TimeUnit.NANOSECONDS.convert(value));
     }
 
     public long messageTimeoutNs()
@@ -238,6 +263,11 @@ public final class ClientContext
         return set(KEEPALIVE_INTERVAL, value);
     }
 
+    public ClientContext keepAliveInterval(final Duration value)
+    {
+        return keepAliveIntervalNs(TimeUnit.NANOSECONDS.convert(value));
+    }
+
     public long keepAliveIntervalNs()
     {
         return settings.get(KEEPALIVE_INTERVAL);
@@ -252,6 +282,11 @@ public final class ClientContext
     public ClientContext keepAliveTimeoutNs(final long value)
     {
         return set(KEEPALIVE_TIMEOUT, value);
+    }
+
+    public ClientContext keepAliveTimeout(final Duration value)
+    {
+        return keepAliveTimeoutNs(TimeUnit.NANOSECONDS.convert(value));
     }
 
     public long keepAliveTimeoutNs()
@@ -361,6 +396,7 @@ public final class ClientContext
     private final IdleStrategy defaultIdleStrategy = new BackoffIdleStrategy();
     private IdleStrategy idleStrategy = defaultIdleStrategy;
     private List<ClientEndpoint> members;
+    private boolean needsOwnDriver;
     private boolean tellsEndpointCount = true;
 
     /** Reads settings from system properties and the environment. */
@@ -436,6 +472,8 @@ public final class ClientContext
     private void concludeDriver(final List<String> problems)
     {
         final boolean hasDirectory = !Strings.isEmpty(aeronDirectoryName());
+        needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !usesIpc() &&
+            (useDriverInvoker() || !hasStandardDriver());
         settings.check(embeddedDriver() || !useDriverInvoker(), DRIVER_INVOKER,
             "false without " + EMBEDDED_DRIVER_PROP_NAME, problems);
         if (null != aeron)
@@ -458,6 +496,19 @@ public final class ClientContext
                 "set where several members run on this machine, to one of " + found, problems);
             aeronDirectoryName(found.isEmpty() ? null : found.getFirst());
         }
+    }
+
+    private boolean usesIpc()
+    {
+        return members.stream().anyMatch(ClientEndpoint::isIpc) ||
+            Objects.toString(responseChannel(), "").startsWith(CommonContext.IPC_CHANNEL);
+    }
+
+    /** Whether Aeron's own property names a directory, or a driver runs in the default one. */
+    private static boolean hasStandardDriver()
+    {
+        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
+            NamedDirectory.isActive(CommonContext.getAeronDirectoryName());
     }
 
     LinkSettings linkSettings()
@@ -505,8 +556,8 @@ public final class ClientContext
     }
 
     /**
-     * Receives errors of Aeron's thread; null prints them to standard error. The end of the media driver is no error:
-     * the client waits for the next driver. Not used with an Aeron client of the application.
+     * Receives errors of the client's threads; null prints them to standard error. The end of the media driver is no
+     * error: the client waits for the next driver. An Aeron client of the application has its own handler.
      */
     public ClientContext errorHandler(final ErrorHandler handler)
     {

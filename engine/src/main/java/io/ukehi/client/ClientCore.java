@@ -22,6 +22,7 @@ import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseHandler;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -54,6 +55,8 @@ final class ClientCore implements ResponseHandler
     /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
     int groupCount = -1;
     private final NanoClock clock;
+    /** The thread that polls or waits; null while none does. */
+    private final AtomicReference<Thread> user = new AtomicReference<>();
     private long forgottenStatusId;
     private long lastAdminId;
     private boolean isClosed;
@@ -75,18 +78,60 @@ final class ClientCore implements ResponseHandler
         members = transport.members;
         requests = transport.requests;
         idleStrategy = transport.idleStrategy();
-        leader = new LeaderLink(ctx, transport, stats, nowNs);
-        session = new Session(ctx, transport, leader, listeners, stats);
-        queries = new Queries(ctx, transport, leader, listeners, stats);
-        clusters = new MemberClusters(ctx, transport, () ->
+        try
         {
-            leader.search(null, clock.nanoTime());
-            queries.abandon();
-        });
-        pushes = new PushSubscriptions(
-            (id, source, position, credit, bytes) ->
-                leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
-            ctx.keepAliveTimeoutNs(), listeners::keep);
+            leader = new LeaderLink(ctx, transport, stats, nowNs);
+            session = new Session(ctx, transport, leader, listeners, stats);
+            queries = new Queries(ctx, transport, leader, listeners, stats);
+            clusters = new MemberClusters(ctx, transport, () ->
+            {
+                leader.search(null, clock.nanoTime());
+                queries.abandon();
+            });
+            pushes = new PushSubscriptions(
+                (id, source, position, credit, bytes) ->
+                    leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
+                ctx.keepAliveTimeoutNs(), listeners::keep);
+        }
+        catch (final Throwable ex)
+        {
+            // Also after an Error, or the threads of the media driver would keep the process alive.
+            transport.close();
+            throw ex;
+        }
+    }
+
+    /**
+     * This thread is going to poll or wait; to be followed by {@link #release}.
+     *
+     * @return false if it does so already.
+     * @throws IllegalStateException if another thread does.
+     */
+    boolean claim()
+    {
+        return null == refuseOther(user.compareAndExchange(null, Thread.currentThread()));
+    }
+
+    void release()
+    {
+        user.setRelease(null);
+    }
+
+    /** Throws if another thread polls or waits. */
+    void checkThread()
+    {
+        refuseOther(user.get());
+    }
+
+    private static Thread refuseOther(final Thread thread)
+    {
+        if (null != thread && Thread.currentThread() != thread)
+        {
+            throw new IllegalStateException("thread " + thread.getName() + " waits for an answer with this client, " +
+                "or polls it: share an AsyncClient, connect a client for each thread, or let threads take turns with " +
+                "a lock");
+        }
+        return thread;
     }
 
     long offer(final DirectBuffer buffer, final int offset, final int length)

@@ -58,13 +58,15 @@ final class Explanations
             new QueryRejectedException(refusal, "not answered" + within(timeoutNs) + ": " + explain(refusal));
     }
 
-    /** Throws if no other member could answer the query either, now or later. */
-    static void checkFinal(final QueryCode code)
+    /** Whether no other member could answer the query either, now or later. */
+    static boolean isFinal(final QueryCode code)
     {
-        if (QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code)
-        {
-            throw new QueryRejectedException(code, "the query is refused: " + explain(code));
-        }
+        return QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code;
+    }
+
+    static UkehiClientException refused(final QueryCode code)
+    {
+        return new QueryRejectedException(code, "the query is refused: " + explain(code));
     }
 
     private static String explain(final QueryCode code)

@@ -2,6 +2,8 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.StatusReplyDecoder;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.MemberState;
 
 /**
  * The status of a member, as it reports it.
@@ -108,6 +110,12 @@ public record MemberStatus(
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
             reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
             reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs());
+    }
+
+    /** The role as a constant of the API. */
+    public MemberState state()
+    {
+        return Codes.as(MemberState.class, role);
     }
 
     /** Whether it leads the cluster, as far as it knows. */

@@ -69,14 +69,12 @@ final class OperatorCalls
     /** Asks members at the same time: each as soon as it is connected, and again while it is silent. */
     private void askStatus(final long timeoutNs, final Member... members)
     {
-        calls.expect(null, null);
-        core.forgetStatuses();
         final long[] dueNs = new long[members.length];
         Arrays.fill(dueNs, clock.nanoTime());
         final BooleanSupplier haveAllAnswered = () ->
         {
             core.checkOpen();
-            boolean isComplete = true;
+            boolean haveAll = true;
             for (int i = 0; i < members.length; i++)
             {
                 final boolean isSilent = !core.statuses.containsKey(members[i].id);
@@ -84,11 +82,16 @@ final class OperatorCalls
                 {
                     dueNs[i] = clock.nanoTime() + ctx.keepAliveTimeoutNs();
                 }
-                isComplete &= !isSilent;
+                haveAll &= !isSilent;
             }
-            return isComplete;
+            return haveAll;
         };
-        if (!calls.await(haveAllAnswered, timeoutNs))
+        final boolean isComplete = calls.call(() ->
+        {
+            core.forgetStatuses();
+            return calls.await(haveAllAnswered, timeoutNs);
+        });
+        if (!isComplete)
         {
             WaitingCalls.checkInterrupt("while asking for a member's status");
         }
@@ -101,7 +104,7 @@ final class OperatorCalls
             return AdminCode.STARTED;
         }
         final AdminCode code = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs).code();
-        if (AdminCode.STARTED == code && !await(() -> core.leaderId() == targetId, timeoutNs))
+        if (AdminCode.STARTED == code && !awaitChange(() -> core.leaderId() == targetId, timeoutNs))
         {
             throw new ClientTimeoutException("member " + targetId + " does not lead; the leader is " + core.leaderId());
         }
@@ -112,7 +115,8 @@ final class OperatorCalls
     {
         final long before = core.leader.term();
         final AdminCode code = askLeader(AdminOperation.STEP_DOWN, 0, "", timeoutNs).code();
-        if (AdminCode.STARTED == code && !await(() -> core.leaderId() > 0 && core.leader.term() > before, timeoutNs))
+        if (AdminCode.STARTED == code &&
+            !awaitChange(() -> core.leaderId() > 0 && core.leader.term() > before, timeoutNs))
         {
             throw new ClientTimeoutException("the leader has stepped down, and no other member leads yet");
         }
@@ -122,18 +126,22 @@ final class OperatorCalls
     AdminAnswer askLeader(
         final AdminOperation operation, final int targetId, final String subject, final long timeoutNs)
     {
-        return ask(UkehiClient.ANY_MEMBER, operation, targetId, subject, timeoutNs);
+        return calls.call(() -> ask(UkehiClient.ANY_MEMBER, operation, targetId, subject, timeoutNs));
+    }
+
+    AdminCode takeSnapshot(final int memberId, final long timeoutNs)
+    {
+        return calls.call(() -> ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs)).code();
     }
 
     /** Asks the leader or a given member, again and again until it answers or the timeout has passed. */
-    AdminAnswer ask(
+    private AdminAnswer ask(
         final int memberId,
         final AdminOperation operation,
         final int targetId,
         final String subject,
         final long timeoutNs)
     {
-        calls.expect(null, null);
         final boolean isForLeader = UkehiClient.ANY_MEMBER == memberId;
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final BooleanSupplier isSent = () ->
@@ -144,11 +152,11 @@ final class OperatorCalls
         AdminAnswer answer = null;
         for (int asked = 0; 0 == asked ? timeoutNs > 0 : calls.turn(deadlineNs); asked++)
         {
-            if (!await(isSent, deadlineNs - clock.nanoTime()))
+            if (!calls.await(isSent, deadlineNs - clock.nanoTime(), WHEN))
             {
                 break;
             }
-            await(() -> null != core.adminAnswer, ctx.keepAliveTimeoutNs());
+            calls.await(() -> null != core.adminAnswer, ctx.keepAliveTimeoutNs(), WHEN);
             answer = core.adminAnswer;
             final AdminCode code = null == answer ? null : answer.code();
             if (AdminCode.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
@@ -170,8 +178,8 @@ final class OperatorCalls
         return answer;
     }
 
-    private boolean await(final BooleanSupplier isDone, final long timeoutNs)
+    private boolean awaitChange(final BooleanSupplier isDone, final long timeoutNs)
     {
-        return calls.await(isDone, timeoutNs, WHEN);
+        return calls.call(() -> calls.await(isDone, timeoutNs, WHEN));
     }
 }

@@ -1,6 +1,8 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.QueryOutcome;
 
 /** The members refused a query until the timeout. It has changed nothing. */
 public final class QueryRejectedException extends UkehiClientException
@@ -16,6 +18,12 @@ public final class QueryRejectedException extends UkehiClientException
     }
 
     /** Why. */
+    public QueryOutcome outcome()
+    {
+        return Codes.as(QueryOutcome.class, code);
+    }
+
+    /** The outcome as the member has sent it. */
     public QueryCode code()
     {
         return code;

@@ -4,21 +4,27 @@ import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.internal.Codes;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Connects an application to a cluster: finds the leader, sends it commands, follows a change of leaders, and reports
  * the outcome of every command.
  * <pre>{@code
  * try (UkehiClient client = UkehiClient.connect(new ClientContext()
- *     .embeddedDriver(true)
  *     .endpoints("1=host1:9010,2=host2:9010,3=host3:9010")))
  * {
  *     final long correlationId = client.offer(buffer, 0, length);
@@ -26,8 +32,9 @@ import org.agrona.concurrent.IdleStrategy;
  *     client.poll(listener); // again and again: it calls the listener for each command that has ended
  * }
  * }</pre>
- * <b>One thread uses a client.</b> Several threads may take turns, with a happens-before between them. A client works
- * only while it is called: poll it several times per keep-alive interval, even if you expect no reply.
+ * <b>One thread uses a client.</b> Several threads may take turns, with a happens-before between them, or share an
+ * {@link AsyncClient}. A client works only while it is called. While commands are under way or subscriptions are open,
+ * poll it several times per keep-alive interval. Otherwise it may rest: it checks its session before the next command.
  * <p>
  * <b>The cluster applies a command once.</b> It keeps a session for the client in its log, in which commands are
  * numbered. If the leader is lost or refuses a command, the client sends it again to the next leader, with all commands
@@ -89,7 +96,7 @@ public final class UkehiClient implements AutoCloseable
         CLOSED
     }
 
-    private final ClientCore core;
+    final ClientCore core;
     private final WaitingCalls calls;
     private final OperatorCalls operator;
     private final long messageTimeoutNs;
@@ -129,7 +136,7 @@ public final class UkehiClient implements AutoCloseable
             client.calls.awaitMembers(client.core::isConnected, ctx.connectTimeoutNs());
             return client;
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             client.close();
             throw ex;
@@ -179,6 +186,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
+        core.checkThread();
         return core.offer(buffer, offset, length);
     }
 
@@ -190,6 +198,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public int flush()
     {
+        core.checkThread();
         final int count = core.flush();
         if (count > 0)
         {
@@ -220,9 +229,20 @@ public final class UkehiClient implements AutoCloseable
      */
     public int poll(final ReplyListener replyListener, final QueryListener queryListener)
     {
-        final int workCount = core.poll(replyListener, queryListener);
-        core.listeners.rethrow();
-        return workCount;
+        if (!core.claim())
+        {
+            throw new IllegalStateException("a listener does not poll");
+        }
+        try
+        {
+            final int workCount = core.poll(replyListener, queryListener);
+            core.listeners.rethrow();
+            return workCount;
+        }
+        finally
+        {
+            core.release();
+        }
     }
 
     /**
@@ -249,6 +269,7 @@ public final class UkehiClient implements AutoCloseable
         final int offset,
         final int length)
     {
+        core.checkThread();
         return core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
@@ -277,6 +298,13 @@ public final class UkehiClient implements AutoCloseable
         return request(buffer, offset, length, reply, null);
     }
 
+    /** As {@link #request(DirectBuffer, int, int, MutableDirectBuffer)}; returns the state machine's reply. */
+    public byte[] request(final byte[] command)
+    {
+        final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        return AsyncCalls.copy(reply, 0, request(new UnsafeBuffer(command), 0, command.length, reply));
+    }
+
     /**
      * As {@link #request(DirectBuffer, int, int, MutableDirectBuffer)}, but other commands may be outstanding.
      *
@@ -290,6 +318,31 @@ public final class UkehiClient implements AutoCloseable
         final ReplyListener others)
     {
         return calls.request(buffer, offset, length, reply, others);
+    }
+
+    /**
+     * Asks the state machine and waits, without an entry in the log. The client asks again until the message timeout.
+     *
+     * @return the state machine's answer.
+     * @throws QueryRejectedException if the members refused the query. It has changed nothing.
+     * @throws ClientTimeoutException if no member answered.
+     */
+    public byte[] read(final ReadConsistency consistency, final byte[] query)
+    {
+        final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+        return AsyncCalls.copy(answer, 0, read(consistency, new UnsafeBuffer(query), 0, query.length, answer));
+    }
+
+    /** As {@link #read(ReadConsistency, byte[])}, without allocation. Returns the length of the answer in bytes. */
+    public int read(
+        final ReadConsistency consistency,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer answer)
+    {
+        final Consistency level = Codes.as(Consistency.class, consistency.level());
+        return read(level, consistency.maxLagNs(), ANY_MEMBER, buffer, offset, length, answer);
     }
 
     /**
@@ -506,6 +559,12 @@ public final class UkehiClient implements AutoCloseable
         return operator.status(memberId, timeoutNs);
     }
 
+    /** As {@link #status(int, long)}. */
+    public MemberStatus status(final int memberId, final Duration timeout)
+    {
+        return status(memberId, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /**
      * Gets the status of all members at the same time.
      *
@@ -515,6 +574,12 @@ public final class UkehiClient implements AutoCloseable
     public ClusterStatus clusterStatus(final long timeoutNs)
     {
         return operator.clusterStatus(timeoutNs);
+    }
+
+    /** As {@link #clusterStatus(long)}. */
+    public ClusterStatus clusterStatus(final Duration timeout)
+    {
+        return clusterStatus(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -531,6 +596,12 @@ public final class UkehiClient implements AutoCloseable
         return operator.transferLeadership(targetId, timeoutNs);
     }
 
+    /** As {@link #transferLeadership(int, long)}. */
+    public AdminOutcome transferLeadership(final int targetId, final Duration timeout)
+    {
+        return Codes.as(AdminOutcome.class, transferLeadership(targetId, TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
     /**
      * Asks the leader to give up leadership, and waits for a leader in a higher term.
      *
@@ -543,6 +614,12 @@ public final class UkehiClient implements AutoCloseable
         return operator.stepDown(timeoutNs);
     }
 
+    /** As {@link #stepDown(long)}. */
+    public AdminOutcome stepDown(final Duration timeout)
+    {
+        return Codes.as(AdminOutcome.class, stepDown(TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
     /**
      * Asks a member to take a snapshot soon.
      *
@@ -553,7 +630,13 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminCode takeSnapshot(final int memberId, final long timeoutNs)
     {
-        return operator.ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs).code();
+        return operator.takeSnapshot(memberId, timeoutNs);
+    }
+
+    /** As {@link #takeSnapshot(int, long)}. */
+    public AdminOutcome takeSnapshot(final int memberId, final Duration timeout)
+    {
+        return Codes.as(AdminOutcome.class, takeSnapshot(memberId, TimeUnit.NANOSECONDS.convert(timeout)));
     }
 
     /**
@@ -572,16 +655,34 @@ public final class UkehiClient implements AutoCloseable
         return operator.askLeader(AdminOperation.ADD_MEMBER, 0, member, timeoutNs);
     }
 
+    /** As {@link #addMember(String, long)}. */
+    public AdminAnswer addMember(final String member, final Duration timeout)
+    {
+        return addMember(member, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /** Makes a node a learner, which gets the log but does not vote. It may be a voter now. */
     public AdminAnswer addLearner(final String member, final long timeoutNs)
     {
         return operator.askLeader(AdminOperation.ADD_LEARNER, 0, member, timeoutNs);
     }
 
+    /** As {@link #addLearner(String, long)}. */
+    public AdminAnswer addLearner(final String member, final Duration timeout)
+    {
+        return addLearner(member, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /** Makes a learner a voter when it has caught up. */
     public AdminAnswer promote(final int memberId, final long timeoutNs)
     {
         return operator.askLeader(AdminOperation.PROMOTE_MEMBER, memberId, "", timeoutNs);
+    }
+
+    /** As {@link #promote(int, long)}. */
+    public AdminAnswer promote(final int memberId, final Duration timeout)
+    {
+        return promote(memberId, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -593,10 +694,22 @@ public final class UkehiClient implements AutoCloseable
         return operator.askLeader(AdminOperation.REMOVE_MEMBER, memberId, "", timeoutNs);
     }
 
+    /** As {@link #removeMember(int, long)}. */
+    public AdminAnswer removeMember(final int memberId, final Duration timeout)
+    {
+        return removeMember(memberId, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /** Replaces a member by a node, in one change, when the node has caught up. */
     public AdminAnswer replaceMember(final int memberId, final String member, final long timeoutNs)
     {
         return operator.askLeader(AdminOperation.REPLACE_MEMBER, memberId, member, timeoutNs);
+    }
+
+    /** As {@link #replaceMember(int, String, long)}. */
+    public AdminAnswer replaceMember(final int memberId, final String member, final Duration timeout)
+    {
+        return replaceMember(memberId, member, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -610,6 +723,12 @@ public final class UkehiClient implements AutoCloseable
         return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", timeoutNs).text());
     }
 
+    /** As {@link #members(long)}. */
+    public List<ClusterMember> members(final Duration timeout)
+    {
+        return members(TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
     /**
      * Number of groups in each member of the cluster. Waits until any member has answered; that needs no leader.
      *
@@ -620,6 +739,12 @@ public final class UkehiClient implements AutoCloseable
     {
         calls.awaitMembers(() -> core.groupCount >= 0, timeoutNs);
         return core.groupCount;
+    }
+
+    /** As {@link #groupCount(long)}. */
+    public int groupCount(final Duration timeout)
+    {
+        return groupCount(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**

@@ -4,8 +4,8 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -18,7 +18,7 @@ import org.agrona.concurrent.NanoClock;
 final class WaitingCalls
 {
     /** A query without an answer is sent again after this time, then after twice as long, and so on. */
-    private static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long FIRST_TRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long NEVER_NS = Long.MAX_VALUE / 2;
 
     private final ClientCore core;
@@ -29,8 +29,6 @@ final class WaitingCalls
     private final QueryListener queryListener = this::onAnswer;
     private final BooleanSupplier isQueryEnded = () -> null != this.queryCode;
     private final BooleanSupplier isCommandEnded;
-    /** The thread that waits for an answer; null while none does. */
-    private final AtomicReference<Thread> waiting = new AtomicReference<>();
     private ReplyListener others;
     private MutableDirectBuffer result;
     private int resultLength;
@@ -77,7 +75,6 @@ final class WaitingCalls
         {
             isSo = isDone.getAsBoolean();
         }
-        idleStrategy.reset();
         return isSo;
     }
 
@@ -107,8 +104,7 @@ final class WaitingCalls
     /** Waits for something that the members' answers to a Connect bring about. */
     void awaitMembers(final BooleanSupplier isDone, final long timeoutNs)
     {
-        expect(null, null);
-        if (!await(isDone, timeoutNs, "while looking for a leader"))
+        if (!call(() -> await(isDone, timeoutNs, "while looking for a leader")))
         {
             throw Explanations.notConnected(core, ctx, timeoutNs);
         }
@@ -122,10 +118,9 @@ final class WaitingCalls
         final MutableDirectBuffer reply,
         final ReplyListener listener)
     {
-        claim();
+        begin(reply, listener);
         try
         {
-            expect(reply, listener);
             final long deadlineNs = clock.nanoTime() + ctx.messageTimeoutNs();
             core.session.onNewCommand();
             long id;
@@ -147,7 +142,7 @@ final class WaitingCalls
         }
         finally
         {
-            release();
+            end();
         }
     }
 
@@ -186,10 +181,9 @@ final class WaitingCalls
         final ReplyListener listener,
         final long timeoutNs)
     {
-        claim();
+        begin(answer, listener);
         try
         {
-            expect(answer, listener);
             final long deadlineNs = clock.nanoTime() + timeoutNs;
             long tryNs = FIRST_TRY_NS;
             QueryCode code = QueryCode.NULL_VAL;
@@ -212,7 +206,11 @@ final class WaitingCalls
                 {
                     return fitting("the answer");
                 }
-                Explanations.checkFinal(UkehiClient.MESSAGE_TOO_LARGE == queryId ? QueryCode.REJECTED_TOO_LARGE : code);
+                code = UkehiClient.MESSAGE_TOO_LARGE == queryId ? QueryCode.REJECTED_TOO_LARGE : code;
+                if (Explanations.isFinal(code))
+                {
+                    throw Explanations.refused(code);
+                }
                 // A member that has refused would only refuse again at once.
                 await(() -> false, queryId > 0 ? Math.min(ctx.backoffMinNs() / 4, deadlineNs - clock.nanoTime()) : 0);
             }
@@ -222,7 +220,7 @@ final class WaitingCalls
         }
         finally
         {
-            release();
+            end();
         }
     }
 
@@ -289,40 +287,43 @@ final class WaitingCalls
         return resultLength;
     }
 
-    /** This thread is going to wait for an answer; to be followed by {@link #release}. */
-    private void claim()
+    /** Runs a call that waits and has no listener for commands. */
+    <T> T call(final Supplier<T> body)
     {
-        refuse(waiting.compareAndExchange(null, Thread.currentThread()));
-    }
-
-    private static void refuse(final Thread user)
-    {
-        if (null != user && Thread.currentThread() != user)
+        begin(null, null);
+        try
         {
-            throw new IllegalStateException("thread " + user.getName() + " waits for an answer with this client: " +
-                "connect a client for each thread, or let threads take turns with a lock");
+            return body.get();
+        }
+        finally
+        {
+            end();
         }
     }
 
-    /** Begins a call. Without a listener for other commands that end meanwhile, none may be outstanding. */
-    void expect(final MutableDirectBuffer into, final ReplyListener listener)
+    /** Without a listener for other commands that end meanwhile, none may be outstanding. */
+    private void begin(final MutableDirectBuffer into, final ReplyListener listener)
     {
-        refuse(waiting.get());
+        if (!core.claim())
+        {
+            throw new IllegalStateException("a listener must not call a method of the client that polls or waits");
+        }
         if (null == listener && core.outstandingCount() > 0)
         {
+            core.release();
             throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
         }
         result = into;
         others = listener;
     }
 
-    private void release()
+    private void end()
     {
         commandId = 0;
         queryId = 0;
         result = null;
         others = null;
         idleStrategy.reset();
-        waiting.set(null);
+        core.release();
     }
 }

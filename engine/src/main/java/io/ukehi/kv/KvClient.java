@@ -8,6 +8,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.push.Position;
+import io.ukehi.raft.ReadConsistency;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -76,6 +77,12 @@ public final class KvClient
         consistency = readConsistency;
         maxLagNs = lagNs;
         return this;
+    }
+
+    /** Sets the consistency of reads; {@link ReadConsistency#LINEARIZABLE} by default. Returns this. */
+    public KvClient consistency(final ReadConsistency readConsistency)
+    {
+        return consistency(Consistency.valueOf(readConsistency.level().name()), readConsistency.maxLagNs());
     }
 
     /**

@@ -1,2 +1,2 @@
-/** The role of a member, which {@link io.ukehi.statemachine.StateMachine#onRoleChange} is told. */
+/** The terms that nodes, state machines and clients share: roles, the consistency of reads, and outcomes. */
 package io.ukehi.raft;

@@ -3,6 +3,8 @@ package io.ukehi.tap;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.push.Position;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
@@ -14,7 +16,7 @@ import org.agrona.concurrent.NanoClock;
  * {
  *     while (isRunning)
  *     {
- *         subscriber.poll(readModel, SECONDS.toNanos(1));
+ *         subscriber.poll(readModel, Duration.ofSeconds(1));
  *     }
  * }
  * }</pre>
@@ -150,6 +152,12 @@ public final class LogSubscriber implements AutoCloseable
             idleStrategy.reset();
         }
         return before != receiver.deliveredCount();
+    }
+
+    /** As {@link #poll(LogListener, long)}. */
+    public boolean poll(final LogListener to, final Duration timeout)
+    {
+        return poll(to, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**

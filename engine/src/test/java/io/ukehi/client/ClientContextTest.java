@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.client.ClientEndpoint;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -75,8 +77,27 @@ class ClientContextTest
         assertEquals(0, ctx.groupId());
         assertEquals(TimeUnit.SECONDS.toNanos(30), ctx.messageTimeoutNs());
         assertEquals(65_536, ctx.maxOutstanding());
-        assertNotNull(ctx.aeronDirectoryName());
-        assertFalse(ctx.embeddedDriver());
+    }
+
+    @Test
+    void shouldBringItsOwnDriverUnlessAnotherIsMeant()
+    {
+        assertTrue(context().useDriverInvoker(true).conclude().embeddedDriver());
+        assertFalse(context().embeddedDriver(false).conclude().embeddedDriver());
+        assertNotNull(context().embeddedDriver(false).conclude().aeronDirectoryName());
+        assertFalse(context().aeronDirectory(Path.of("other")).conclude().embeddedDriver());
+        assertFalse(context().endpoints("1=a:1,77=ipc").conclude().embeddedDriver());
+        assertFalse(context().responseChannel("aeron:ipc").conclude().embeddedDriver());
+    }
+
+    @Test
+    void shouldTakeDurations()
+    {
+        final ClientContext ctx = context()
+            .connectTimeout(Duration.ofMillis(1)).messageTimeout(Duration.ofDays(1 << 20))
+            .keepAliveInterval(Duration.ofNanos(3)).keepAliveTimeout(Duration.ofNanos(4));
+        assertEquals(List.of(1_000_000L, Long.MAX_VALUE, 3L, 4L), List.of(
+            ctx.connectTimeoutNs(), ctx.messageTimeoutNs(), ctx.keepAliveIntervalNs(), ctx.keepAliveTimeoutNs()));
     }
 
     @Test

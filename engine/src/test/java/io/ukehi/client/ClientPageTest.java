@@ -1,19 +1,20 @@
 package io.ukehi.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.example.PagePrograms;
 import io.ukehi.internal.SettingRows;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,9 +23,6 @@ class ClientPageTest
 {
     private static final Path PAGE =
         Path.of(System.getProperty("basedir", "."), "..", "src", "site", "markdown", "client.md");
-    private static final Pattern ENDING =
-        Pattern.compile(
-            "(?m)^\\| (?:`(?:COMMITTED|UNKNOWN)` \\| )?`(COMMITTED|NULL_VAL|REJECTED_[A-Z_]+|SESSION_LOST)` \\|");
 
     private final String page = read();
 
@@ -47,16 +45,30 @@ class ClientPageTest
     }
 
     @Test
-    void shouldListEveryCode()
+    void shouldNameEveryRefusalOfOffer()
     {
-        final TreeSet<String> told = new TreeSet<>();
-        final Matcher row = ENDING.matcher(page);
-        while (row.find())
+        for (final Field field : UkehiClient.class.getFields())
         {
-            told.add(row.group(1));
+            assertTrue(long.class != field.getType() || page.contains("`" + field.getName() + "`"), field::getName);
         }
-        assertEquals(
-            Arrays.stream(ReplyCode.values()).map(Enum::name).collect(Collectors.toCollection(TreeSet::new)), told);
+    }
+
+    private long limit(final String name)
+    {
+        final Matcher row = Pattern.compile("\\| " + name + " \\| ([\\d,]+)").matcher(page);
+        assertTrue(row.find(), name);
+        return Long.parseLong(row.group(1).replace(",", ""));
+    }
+
+    @Test
+    void shouldTellTheLimitsOfTheStore()
+    {
+        assertEquals(KvCodec.MAX_KEY_LENGTH, limit("Key"));
+        assertEquals(KvCodec.MAX_VALUE_LENGTH, 1024 * limit("Value"));
+        assertEquals(KvCodec.MAX_COMMAND_LENGTH, 1024 * limit("Command or reply"));
+        assertEquals(KvTransaction.MAX_COUNT, limit("Transaction"));
+        assertEquals(KvTransaction.MAX_TTL_NS, TimeUnit.DAYS.toNanos(limit("Time to live")));
+        assertEquals(KvCodec.MAX_LEASE_NS, TimeUnit.HOURS.toNanos(limit("Lease of a lock")));
     }
 
     @Test

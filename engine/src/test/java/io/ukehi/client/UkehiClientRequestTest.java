@@ -198,6 +198,24 @@ class UkehiClientRequestTest extends FakeClusterTest
         assertEquals(9, client.request(buffer, 0, 9, new ExpandableArrayBuffer(16)));
         final Throwable refusal = assertThrows(ExecutionException.class, second::get).getCause();
         assertTrue(refusal.getMessage().startsWith(
-            "thread " + Thread.currentThread().getName() + " waits for an answer with this client"), refusal::toString);
+            "thread " + Thread.currentThread().getName() + " waits for an answer with this client"),
+            refusal::getMessage);
+    }
+
+    @Test
+    void shouldRefuseAPollWhileAnotherThreadWaits()
+    {
+        cluster.lead(2, 4);
+        final UkehiClient polled = cluster.connect(cluster.context());
+        final FutureTask<Integer> second = new FutureTask<>(() -> polled.poll(null));
+        cluster.node(2).handler = (node, id, bytes, offset, length) ->
+        {
+            new Thread(second).start();
+            assertThrows(ExecutionException.class, second::get);
+            FakeNode.ECHO.onCommand(node, id, bytes, offset, length);
+        };
+        assertEquals(9, polled.request(new byte[9]).length);
+        final Throwable refusal = assertThrows(ExecutionException.class, second::get).getCause();
+        assertTrue(refusal.getMessage().contains("AsyncClient"), refusal::getMessage);
     }
 }

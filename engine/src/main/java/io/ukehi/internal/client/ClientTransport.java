@@ -71,7 +71,7 @@ public final class ClientTransport implements AutoCloseable
         {
             open(nowNs);
         }
-        catch (final RuntimeException ex)
+        catch (final Throwable ex)
         {
             link.close();
             throw ex;
@@ -103,6 +103,12 @@ public final class ClientTransport implements AutoCloseable
     public IdleStrategy idleStrategy()
     {
         return link.idleStrategy();
+    }
+
+    /** Any thread: ends the sleep of the client's thread in {@link #idleStrategy()}. */
+    public void wake()
+    {
+        link.wake();
     }
 
     /** Whether Aeron has ended, which ends the client. */

@@ -1,0 +1,333 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.ReadConsistency;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The calls of an {@link AsyncClient} that have not ended. Each is in one of these places:
+ * <pre>
+ *   command:  incoming -&gt; unsent -&gt; sent
+ *   query:    incoming -&gt; behind a command of its thread -&gt; ready -&gt; active
+ * </pre>
+ * Any thread may {@link #add} one. All else belongs to the client's thread; times in nanoseconds.
+ */
+final class AsyncCalls
+{
+    /** A member refuses more queries of one client at a time. */
+    private static final int MAX_ACTIVE_QUERIES = 256;
+
+    /** Gets each call that has ended. */
+    interface Ends
+    {
+        /** @param completion completes the call's future. */
+        void onEnd(int length, Runnable completion);
+    }
+
+    /** After its end a call keeps neither bytes nor result, because its thread remembers its last command. */
+    static class Call<T>
+    {
+        final int length;
+        final long deadlineNs;
+        byte[] bytes;
+        /** Null after the end. */
+        CompletableFuture<T> future = new CompletableFuture<>();
+
+        Call(final byte[] bytes, final long deadlineNs)
+        {
+            this.bytes = bytes;
+            this.deadlineNs = deadlineNs;
+            length = bytes.length;
+        }
+    }
+
+    static final class Command extends Call<CommandReply>
+    {
+        final List<Query> queriesBehind = new ArrayList<>();
+        long sentNs;
+        boolean isCommitted;
+
+        Command(final byte[] bytes, final long deadlineNs)
+        {
+            super(bytes, deadlineNs);
+        }
+    }
+
+    static final class Query extends Call<QueryAnswer>
+    {
+        final ReadConsistency consistency;
+        /** Null if the query waits for no command. */
+        final Command before;
+        /** Of the present try; 0 between two tries. */
+        long id;
+        /** When the present try is given up, or the next one begins. */
+        long dueNs;
+        long tryNs = WaitingCalls.FIRST_TRY_NS;
+        QueryCode refusal = QueryCode.NULL_VAL;
+
+        Query(final byte[] bytes, final long deadlineNs, final ReadConsistency consistency, final Command before)
+        {
+            super(bytes, deadlineNs);
+            this.consistency = consistency;
+            this.before = before;
+        }
+    }
+
+    private final ClientCore core;
+    private final ClientContext ctx;
+    private final NanoClock clock;
+    private final Ends ends;
+    private final ReplyListener replyListener = this::onReply;
+    private final QueryListener queryListener = this::onAnswer;
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private final Queue<Call<?>> incoming = new ConcurrentLinkedQueue<>();
+    private final Queue<Command> unsent = new ArrayDeque<>();
+    private final SequencedMap<Long, Command> sent = new LinkedHashMap<>();
+    private final Queue<Query> ready = new ArrayDeque<>();
+    private final List<Query> active = new ArrayList<>();
+    /** The active queries with a try under way, by its id. */
+    private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
+
+    AsyncCalls(final ClientCore core, final ClientContext ctx, final Ends ends)
+    {
+        this.core = core;
+        this.ctx = ctx;
+        this.ends = ends;
+        clock = ctx.nanoClock();
+    }
+
+    static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
+    {
+        buffer.boundsCheck(offset, length);
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    void add(final Call<?> call)
+    {
+        incoming.add(call);
+    }
+
+    boolean isEmpty()
+    {
+        return incoming.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() && active.isEmpty();
+    }
+
+    int doWork()
+    {
+        final long nowNs = clock.nanoTime();
+        int workCount = takeIncoming();
+        for (; !unsent.isEmpty() && offer(unsent.peek(), nowNs); workCount++)
+        {
+            unsent.remove();
+        }
+        for (; !ready.isEmpty() && active.size() < MAX_ACTIVE_QUERIES; workCount++)
+        {
+            ready.peek().dueNs = nowNs;
+            active.add(ready.remove());
+        }
+        for (final Query query : active)
+        {
+            advance(query, nowNs);
+        }
+        workCount += core.poll(replyListener, queryListener);
+        core.listeners.rethrow();
+        return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
+    }
+
+    private int takeIncoming()
+    {
+        int count = 0;
+        for (Call<?> call = incoming.poll(); null != call; call = incoming.poll(), count++)
+        {
+            if (call instanceof Query query)
+            {
+                place(query, query.before);
+            }
+            else
+            {
+                unsent.add((Command)call);
+            }
+        }
+        return count;
+    }
+
+    /** Puts a query behind a command, unless that is null or committed. */
+    private void place(final Query query, final Command before)
+    {
+        if (null != before && null != before.future)
+        {
+            before.queriesBehind.add(query);
+        }
+        else if (null != before && !before.isCommitted && !sent.isEmpty())
+        {
+            // A command that has failed says nothing about those before it.
+            sent.lastEntry().getValue().queriesBehind.add(query);
+        }
+        else
+        {
+            ready.add(query);
+        }
+    }
+
+    /** Returns false if the command must be offered again, before those behind it. */
+    private boolean offer(final Command command, final long nowNs)
+    {
+        if (command.future.isDone())
+        {
+            // The program has cancelled it.
+            return end(command, null, null);
+        }
+        view.wrap(command.bytes);
+        final long id = core.offer(view, 0, command.length);
+        if (id > 0)
+        {
+            command.sentNs = nowNs;
+            sent.put(id, command);
+            return true;
+        }
+        if (UkehiClient.MESSAGE_TOO_LARGE == id)
+        {
+            return end(command, null, Explanations.tooLarge(core, command.length));
+        }
+        if (UkehiClient.TWO_CLUSTERS == id)
+        {
+            return end(command, null, new TwoClustersException(core.clusters.split()));
+        }
+        return nowNs - command.deadlineNs >= 0 && end(command, null, Explanations.notTaken(core, ctx));
+    }
+
+    private void onReply(
+        final long correlationId,
+        final Outcome outcome,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final Command command = sent.get(correlationId);
+        command.isCommitted = Outcome.COMMITTED == outcome;
+        final CommandReply reply = new CommandReply(index, token, copy(buffer, offset, length));
+        final Throwable failure = command.isCommitted ?
+            null : Explanations.unknown(core, ctx, correlationId, clock.nanoTime() - command.sentNs);
+        sent.remove(correlationId);
+        end(command, reply, failure);
+    }
+
+    /** Gives up a try that is overdue, and begins the next one or ends the query. */
+    private void advance(final Query query, final long nowNs)
+    {
+        final boolean isOver = nowNs - query.deadlineNs >= 0 || query.future.isDone();
+        if (!isOver && nowNs - query.dueNs < 0)
+        {
+            return;
+        }
+        if (0 != query.id)
+        {
+            // The member that was asked may have ended.
+            core.queries.forget(query.id);
+            asked.remove(query.id);
+            query.id = 0;
+            query.tryNs *= 2;
+        }
+        if (isOver)
+        {
+            end(query, null, Explanations.notAnswered(core, query.refusal, ctx.messageTimeoutNs()));
+            return;
+        }
+        view.wrap(query.bytes);
+        final long id = core.offerQuery(Codes.as(Consistency.class, query.consistency.level()),
+            query.consistency.maxLagNs(), UkehiClient.ANY_MEMBER, view, 0, query.length);
+        if (id > 0)
+        {
+            query.id = id;
+            query.dueNs = nowNs + query.tryNs;
+            asked.put(id, query);
+        }
+        else if (UkehiClient.MESSAGE_TOO_LARGE == id)
+        {
+            end(query, null, Explanations.refused(QueryCode.REJECTED_TOO_LARGE));
+        }
+        else if (UkehiClient.TWO_CLUSTERS == id)
+        {
+            end(query, null, new TwoClustersException(core.clusters.split()));
+        }
+    }
+
+    private void onAnswer(
+        final long correlationId,
+        final QueryCode code,
+        final int memberId,
+        final long index,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final Query query = asked.remove(correlationId);
+        query.id = 0;
+        query.refusal = code;
+        // A member that has refused would only refuse again at once.
+        query.dueNs = clock.nanoTime() + ctx.backoffMinNs() / 4;
+        if (QueryCode.ANSWERED == code)
+        {
+            end(query, new QueryAnswer(index, memberId, copy(buffer, offset, length)), null);
+        }
+        else if (Explanations.isFinal(code))
+        {
+            end(query, null, Explanations.refused(code));
+        }
+    }
+
+    /** Ends all calls. No more may be added. The cause is null unless the client's thread has failed. */
+    void abandon(final Throwable cause)
+    {
+        takeIncoming();
+        while (!sent.isEmpty())
+        {
+            final Map.Entry<Long, Command> first = sent.pollFirstEntry();
+            end(first.getValue(), null, new OutcomeUnknownException(
+                first.getKey(), "the client was closed before the reply came").initCause(cause));
+        }
+        final Throwable closed = new UkehiClientException("the client is closed; nothing was applied", cause);
+        unsent.forEach(command -> end(command, null, closed));
+        active.forEach(query -> end(query, null, closed));
+        ready.forEach(query -> end(query, null, closed));
+    }
+
+    /** Ends a call with a failure, or else with its result, unless it has ended. Returns true. */
+    private <T> boolean end(final Call<T> call, final T result, final Throwable failure)
+    {
+        final CompletableFuture<T> future = call.future;
+        if (null != future)
+        {
+            ends.onEnd(call.length,
+                null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure));
+            call.future = null;
+            call.bytes = null;
+            if (call instanceof Command command)
+            {
+                command.queriesBehind.forEach(query -> place(query, command));
+                command.queriesBehind.clear();
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,19 @@
+package io.ukehi.raft;
+
+/** What a member does, as its status shows it: its {@link Role}, or why it has none. */
+public enum MemberState
+{
+    /** Replays its log. */
+    RECOVERING,
+    FOLLOWER,
+    PRE_CANDIDATE,
+    CANDIDATE,
+    LEADER,
+    STOPPED,
+
+    /** A follower that may have lost acknowledged entries. It neither votes nor counts towards a majority. */
+    DOUBTFUL,
+
+    /** A state of a later version. */
+    UNKNOWN
+}
