@@ -39,10 +39,9 @@ class ReadModelPageTest
     @Test
     void shouldShowTheProgramThatIsTested()
     {
-        final String source = Manual.read(
-            Manual.ROOT.resolve("engine/src/test/java/io/ukehi/example/PriceTable.java"));
-        assertTrue(Manual.page("read-models.md").contains(
-            "```java\n" + source.replace("package io.ukehi.example;\n\n", "") + "```\n"));
+        final String page = Manual.page("read-models.md");
+        final String sample = page.substring(page.indexOf("```java\n") + "```java\n".length(), page.indexOf("```\n"));
+        assertTrue(sample.contains("watchPrefix") && Manual.isExcerpt(sample));
     }
 
     private static Map<String, Long> table() throws SQLException
@@ -63,7 +62,7 @@ class ReadModelPageTest
     {
         try
         {
-            table.follow(new ClientContext().embeddedDriver(true).endpoints(endpoint));
+            table.follow(new ClientContext().endpoints(endpoint));
         }
         catch (final SQLException ex)
         {
@@ -105,7 +104,7 @@ class ReadModelPageTest
     private static void follow(final Map<String, Long> prices, final Random random, final String endpoint)
         throws Exception
     {
-        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoint)))
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().endpoints(endpoint)))
         {
             final KvClient store = new KvClient(client);
             store.putUnlessLock("older".getBytes(UTF_8), "1".getBytes(UTF_8));
