@@ -313,6 +313,8 @@ class ArchitectureTest
             .and().doNotHaveFullyQualifiedName(LockedFile.class.getName())
             .and().doNotHaveFullyQualifiedName(MemberDriver.class.getName())
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
+            // It takes the name of a directory as a Path, and opens nothing.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")
             .orShould().dependOnClassesThat(belongToAnyOf(
                 java.io.File.class, java.io.FileInputStream.class, java.io.FileOutputStream.class,

@@ -6,9 +6,9 @@ import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.aeron.GroupStreams;
-import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
@@ -473,7 +473,7 @@ public final class ClientContext
     {
         final boolean hasDirectory = !Strings.isEmpty(aeronDirectoryName());
         needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !usesIpc() &&
-            (useDriverInvoker() || !hasStandardDriver());
+            (useDriverInvoker() || !ClientTransport.hasStandardDriver());
         settings.check(embeddedDriver() || !useDriverInvoker(), DRIVER_INVOKER,
             "false without " + EMBEDDED_DRIVER_PROP_NAME, problems);
         if (null != aeron)
@@ -502,13 +502,6 @@ public final class ClientContext
     {
         return members.stream().anyMatch(ClientEndpoint::isIpc) ||
             Objects.toString(responseChannel(), "").startsWith(CommonContext.IPC_CHANNEL);
-    }
-
-    /** Whether Aeron's own property names a directory, or a driver runs in the default one. */
-    private static boolean hasStandardDriver()
-    {
-        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
-            NamedDirectory.isActive(CommonContext.getAeronDirectoryName());
     }
 
     LinkSettings linkSettings()

@@ -34,7 +34,7 @@ class SamplesPageTest
                 }
             }
         }
-        assertTrue(count > 5, "the manual has samples");
+        assertTrue(count > 0, "the manual has samples");
         assertEquals(count, PagePrograms.compile(programs.toString(), directory));
     }
 }

@@ -1,8 +1,10 @@
 package io.ukehi.internal.client;
 
+import io.aeron.CommonContext;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
+import io.ukehi.internal.aeron.NamedDirectory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -76,6 +78,13 @@ public final class ClientTransport implements AutoCloseable
             link.close();
             throw ex;
         }
+    }
+
+    /** Whether Aeron's own property names a directory, or a driver runs in the default one. */
+    public static boolean hasStandardDriver()
+    {
+        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
+            NamedDirectory.isActive(CommonContext.getAeronDirectoryName());
     }
 
     /** Gives the client another name at the nodes. Later messages to the old one are dropped. */
