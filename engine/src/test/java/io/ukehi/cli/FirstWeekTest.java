@@ -11,10 +11,15 @@ import io.ukehi.node.NodeCounters;
 import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,5 +75,29 @@ class FirstWeekTest
             Tool.feed(line, 4, arguments);
             assertNotNull(node.failure());
         }
+    }
+
+    @Test
+    void shouldDropRandomDatagramsWithoutAnError() throws Exception
+    {
+        try (UkehiNode node = launch(new KvStateMachine()); DatagramSocket socket = new DatagramSocket())
+        {
+            final Random random = new Random(39);
+            for (int i = 0; i < 5_000; i++)
+            {
+                final byte[] bytes = new byte[random.nextInt(0 == i % 3 ? 1500 : 64)];
+                random.nextBytes(bytes);
+                // Many other protocols begin with small numbers, which look like Aeron's version and types.
+                for (int at = 1; at < Math.min(bytes.length, 8) && i % 4 > 1; at++)
+                {
+                    bytes[at] = 6 == at ? (byte)random.nextInt(8) : 5 == at ? bytes[at] : 0;
+                }
+                socket.send(new DatagramPacket(bytes, bytes.length, InetAddress.getLoopbackAddress(), ports[i % 2]));
+                LockSupport.parkNanos(0 == i % 20 ? 1_000_000 : 0);
+            }
+            Tool.run(0, "put", "k", "v", "-e", endpoints, "--timeout", "30");
+            assertTrue(node.isLeader());
+        }
+        assertEquals(List.of(), errors);
     }
 }

@@ -6,6 +6,7 @@ import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
@@ -183,7 +184,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         {
             runLength = isJoining ? FrameRun.length(buffer, at, length) : length;
             run.wrap(buffer, at, runLength);
-            if (!isValidFrame(run, runLength))
+            if (runLength < leastLength(run, runLength) || !isValidFrame(run, runLength))
             {
                 continue;
             }
@@ -216,5 +217,16 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             }
         }
         return idleLength;
+    }
+
+    /** Aeron checks only the first eight bytes of a header. A stray datagram of another program may end after them. */
+    private static int leastLength(final UnsafeBuffer frame, final int length)
+    {
+        return length < HeaderFlyweight.MIN_HEADER_LENGTH ? 0 : switch (FrameDescriptor.frameType(frame, 0))
+        {
+            case HeaderFlyweight.HDR_TYPE_SETUP -> SetupFlyweight.HEADER_LENGTH;
+            case HeaderFlyweight.HDR_TYPE_RTTM -> RttMeasurementFlyweight.HEADER_LENGTH;
+            default -> DataHeaderFlyweight.HEADER_LENGTH;
+        };
     }
 }
