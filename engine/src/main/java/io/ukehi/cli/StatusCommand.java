@@ -120,25 +120,17 @@ final class StatusCommand extends ClusterCommand
     private static void printSnapshots(final MemberStatus member)
     {
         final MemberSnapshots snapshots = member.snapshots();
-        if (snapshots.loadedPercent() != MemberSnapshots.NONE)
+        printTask(member, "loads a snapshot, %d %% done", snapshots.loadedPercent());
+        printTask(member, "takes a snapshot, %d KiB written", Math.floorDiv(snapshots.takenBytes(), 1024));
+        printTask(member, "sends a snapshot, %d %% done", snapshots.sentPercent());
+        printTask(member, "receives a snapshot, %d %% done", snapshots.receivedPercent());
+    }
+
+    private static void printTask(final MemberStatus member, final String task, final long progress)
+    {
+        if (MemberSnapshots.NONE != progress)
         {
-            System.out.printf("%6d  loads a snapshot, %d %% done%n",
-                member.nodeId(), snapshots.loadedPercent());
-        }
-        if (snapshots.takenBytes() != MemberSnapshots.NONE)
-        {
-            System.out.printf("%6d  takes a snapshot, %d KiB written%n",
-                member.nodeId(), snapshots.takenBytes() / 1024);
-        }
-        if (snapshots.sentPercent() != MemberSnapshots.NONE)
-        {
-            System.out.printf("%6d  sends a snapshot, %d %% done%n",
-                member.nodeId(), snapshots.sentPercent());
-        }
-        if (snapshots.receivedPercent() != MemberSnapshots.NONE)
-        {
-            System.out.printf("%6d  receives a snapshot, %d %% done%n",
-                member.nodeId(), snapshots.receivedPercent());
+            System.out.printf("%6d  " + task + "%n", member.nodeId(), progress);
         }
     }
 }

@@ -275,11 +275,7 @@ public final class KvCodec
         final DirectBuffer key, final int keyOffset, final int keyLength,
         final DirectBuffer value, final int valueOffset, final int valueLength)
     {
-        checkKey(keyLength);
-        checkValue(valueLength);
-        putCasHead(buffer, offset, EXPECT_ABSENT, key, keyOffset, keyLength, 0, valueLength);
-        buffer.putBytes(offset + CAS_KEY_OFFSET + keyLength, value, valueOffset, valueLength);
-        return casLength(keyLength, 0, valueLength);
+        return putCas(buffer, offset, EXPECT_ABSENT, key, keyOffset, keyLength, 0, value, valueOffset, valueLength);
     }
 
     /**
@@ -293,18 +289,9 @@ public final class KvCodec
         final DirectBuffer expected, final int expectedOffset, final int expectedLength,
         final DirectBuffer value, final int valueOffset, final int valueLength)
     {
-        checkKey(keyLength);
-        checkValue(expectedLength);
-        checkValue(valueLength);
-        final int length = casLength(keyLength, expectedLength, valueLength);
-        if (length > MAX_COMMAND_LENGTH)
-        {
-            throw new IllegalArgumentException("a command has at most " + MAX_COMMAND_LENGTH + " bytes: " + length);
-        }
-        putCasHead(buffer, offset, EXPECT_VALUE, key, keyOffset, keyLength, expectedLength, valueLength);
-        final int expectedAt = offset + CAS_KEY_OFFSET + keyLength;
-        buffer.putBytes(expectedAt, expected, expectedOffset, expectedLength);
-        buffer.putBytes(expectedAt + expectedLength, value, valueOffset, valueLength);
+        final int length = putCas(
+            buffer, offset, EXPECT_VALUE, key, keyOffset, keyLength, expectedLength, value, valueOffset, valueLength);
+        buffer.putBytes(offset + CAS_KEY_OFFSET + keyLength, expected, expectedOffset, expectedLength);
         return length;
     }
 
@@ -318,13 +305,10 @@ public final class KvCodec
         final long expectedVersion,
         final DirectBuffer value, final int valueOffset, final int valueLength)
     {
-        checkKey(keyLength);
-        checkValue(valueLength);
-        putCasHead(buffer, offset, EXPECT_VERSION, key, keyOffset, keyLength, Long.BYTES, valueLength);
-        final int expectedAt = offset + CAS_KEY_OFFSET + keyLength;
-        buffer.putLong(expectedAt, expectedVersion, LITTLE_ENDIAN);
-        buffer.putBytes(expectedAt + Long.BYTES, value, valueOffset, valueLength);
-        return casLength(keyLength, Long.BYTES, valueLength);
+        final int length = putCas(
+            buffer, offset, EXPECT_VERSION, key, keyOffset, keyLength, Long.BYTES, value, valueOffset, valueLength);
+        buffer.putLong(offset + CAS_KEY_OFFSET + keyLength, expectedVersion, LITTLE_ENDIAN);
+        return length;
     }
 
     /**
@@ -448,15 +432,26 @@ public final class KvCodec
         return keyCommandLength(keyLength);
     }
 
-    private static void putCasHead(
+    /** Writes a CAS except for what it expects. Returns its length. */
+    private static int putCas(
         final MutableDirectBuffer buffer, final int offset, final int expectation,
         final DirectBuffer key, final int keyOffset, final int keyLength,
-        final int expectedLength, final int valueLength)
+        final int expectedLength, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
+        checkKey(keyLength);
+        checkValue(expectedLength);
+        checkValue(valueLength);
+        final int length = casLength(keyLength, expectedLength, valueLength);
+        if (length > MAX_COMMAND_LENGTH)
+        {
+            throw new IllegalArgumentException("a command has at most " + MAX_COMMAND_LENGTH + " bytes: " + length);
+        }
         putHead(buffer, offset, OP_CAS, expectation, keyLength);
         buffer.putInt(offset + VALUE_LENGTH_OFFSET, valueLength, LITTLE_ENDIAN);
         buffer.putInt(offset + CAS_EXPECTED_LENGTH_OFFSET, expectedLength, LITTLE_ENDIAN);
         buffer.putBytes(offset + CAS_KEY_OFFSET, key, keyOffset, keyLength);
+        buffer.putBytes(offset + length - valueLength, value, valueOffset, valueLength);
+        return length;
     }
 
     private static void putHead(

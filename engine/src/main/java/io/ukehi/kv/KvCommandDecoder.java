@@ -52,15 +52,15 @@ final class KvCommandDecoder
         return switch (op)
         {
             case KvCodec.OP_PUT -> wrapPut(offset, length);
-            case KvCodec.OP_GET, KvCodec.OP_DELETE -> wrapKeyCommand(offset, length);
+            case KvCodec.OP_GET, KvCodec.OP_DELETE -> wrapKeyCommand(offset, length, KvCodec.KEY_OFFSET);
             // As a command it is refused like by members that do not know it.
             case KvCodec.OP_EXPIRY ->
-                KvStatus.OK == wrapKeyCommand(offset, length) ? KvStatus.OK : KvStatus.MALFORMED;
+                KvStatus.OK == wrapKeyCommand(offset, length, KvCodec.KEY_OFFSET) ? KvStatus.OK : KvStatus.MALFORMED;
             case KvCodec.OP_CAS -> wrapCas(offset, length);
             case KvCodec.OP_SCAN -> wrapScan(offset, length);
-            case KvCodec.OP_ACQUIRE -> wrapLockCommand(offset, length, KvCodec.ACQUIRE_KEY_OFFSET);
-            case KvCodec.OP_RENEW -> wrapLockCommand(offset, length, KvCodec.RENEW_KEY_OFFSET);
-            case KvCodec.OP_RELEASE -> wrapLockCommand(offset, length, KvCodec.RELEASE_KEY_OFFSET);
+            case KvCodec.OP_ACQUIRE -> wrapKeyCommand(offset, length, KvCodec.ACQUIRE_KEY_OFFSET);
+            case KvCodec.OP_RENEW -> wrapKeyCommand(offset, length, KvCodec.RENEW_KEY_OFFSET);
+            case KvCodec.OP_RELEASE -> wrapKeyCommand(offset, length, KvCodec.RELEASE_KEY_OFFSET);
             // KvTransactionDecoder reads it.
             case KvCodec.OP_TXN ->
             {
@@ -139,24 +139,14 @@ final class KvCommandDecoder
         return isTooLarge(keyLength, valueLength) ? KvStatus.TOO_LARGE : KvStatus.OK;
     }
 
-    private int wrapKeyCommand(final int offset, final int length)
-    {
-        if (0 != flags || 0 == keyLength || KvCodec.KEY_OFFSET + keyLength != length)
-        {
-            return KvStatus.MALFORMED;
-        }
-        keyOffset = offset + KvCodec.KEY_OFFSET;
-        return isTooLarge(keyLength, 0) ? KvStatus.TOO_LARGE : KvStatus.OK;
-    }
-
-    private int wrapLockCommand(final int offset, final int length, final int keyAt)
+    private int wrapKeyCommand(final int offset, final int length, final int keyAt)
     {
         if (length < keyAt || 0 != flags || 0 == keyLength || keyAt + keyLength != length)
         {
             return KvStatus.MALFORMED;
         }
         keyOffset = offset + keyAt;
-        if (KvCodec.OP_RELEASE != op)
+        if (KvCodec.OP_ACQUIRE == op || KvCodec.OP_RENEW == op)
         {
             leaseNs = buffer.getLong(offset + KvCodec.LEASE_OFFSET, LITTLE_ENDIAN);
             if (leaseNs < 1 || leaseNs > KvCodec.MAX_LEASE_NS)

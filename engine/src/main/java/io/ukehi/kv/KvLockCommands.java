@@ -1,10 +1,7 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * The rules of locks. A lock is free if its key has no value, or if cluster time has reached the end of its lease. The
@@ -13,19 +10,8 @@ import org.agrona.MutableDirectBuffer;
  * <p>
  * Time is the cluster time of the command, so all replicas decide the same. Owned by the duty-cycle thread.
  */
-final class KvLockCommands
+record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder command)
 {
-    private final KvStateMachine store;
-    private final KvLocks locks;
-    private final KvCommandDecoder command;
-
-    KvLockCommands(final KvStateMachine store, final KvLocks locks, final KvCommandDecoder command)
-    {
-        this.store = store;
-        this.locks = locks;
-        this.command = command;
-    }
-
     /** The holder itself keeps its token, and its lease begins anew. */
     void onAcquire(final CommandHeader header, final Reply reply)
     {
@@ -38,7 +24,7 @@ final class KvLockCommands
         final boolean isHeld = KvArena.NULL != record && header.clusterTimeNs() < locks.leaseEndNs(record);
         if (isHeld && locks.session(record) != header.sessionId())
         {
-            answer(reply, KvStatus.HELD, locks.token(record), locks.leaseEndNs(record));
+            store.answer(reply, KvStatus.HELD, locks.token(record), locks.leaseEndNs(record));
             return;
         }
         hold(record, header, isHeld ? locks.token(record) : header.fencingToken(), reply);
@@ -93,19 +79,11 @@ final class KvLockCommands
         if (store.set(
             record, header.index(), locks.value(header.sessionId(), token, leaseEndNs), 0, KvLocks.LENGTH))
         {
-            answer(reply, KvStatus.OK, token, leaseEndNs);
+            store.answer(reply, KvStatus.OK, token, leaseEndNs);
         }
         else
         {
             store.answer(reply, KvStatus.FULL, KvCodec.NO_VERSION);
         }
-    }
-
-    private void answer(final Reply reply, final int status, final long token, final long leaseEndNs)
-    {
-        final MutableDirectBuffer buffer = reply.buffer(KvCodec.LOCK_REPLY_LENGTH);
-        KvCodec.putReplyHeader(buffer, status, command.op, 0, Long.BYTES, token);
-        buffer.putLong(KvCodec.REPLY_HEADER_LENGTH, leaseEndNs, LITTLE_ENDIAN);
-        reply.length(KvCodec.LOCK_REPLY_LENGTH);
     }
 }

@@ -63,10 +63,7 @@ final class KvReads
         }
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = KvArena.offset(record);
-        final MutableDirectBuffer buffer = reply.buffer(KvCodec.LOCK_REPLY_LENGTH);
-        KvCodec.putReplyHeader(buffer, KvStatus.OK, command.op, 0, Long.BYTES, KvRecord.version(chunk, offset));
-        buffer.putLong(KvCodec.REPLY_HEADER_LENGTH, KvRecord.expiryNs(chunk, offset), LITTLE_ENDIAN);
-        reply.length(KvCodec.LOCK_REPLY_LENGTH);
+        store.answer(reply, KvStatus.OK, KvRecord.version(chunk, offset), KvRecord.expiryNs(chunk, offset));
     }
 
     /** Answers a SCAN with the entries of its range, up to its limits. */

@@ -526,4 +526,13 @@ public final class KvStateMachine implements StateMachine
         KvCodec.putReplyHeader(buffer, status, command.op, 0, 0, version);
         reply.length(KvCodec.REPLY_HEADER_LENGTH);
     }
+
+    /** Answers with a cluster time as the value. */
+    void answer(final Reply reply, final int status, final long version, final long timeNs)
+    {
+        final MutableDirectBuffer buffer = reply.buffer(KvCodec.LOCK_REPLY_LENGTH);
+        KvCodec.putReplyHeader(buffer, status, command.op, 0, Long.BYTES, version);
+        buffer.putLong(KvCodec.REPLY_HEADER_LENGTH, timeNs, LITTLE_ENDIAN);
+        reply.length(KvCodec.LOCK_REPLY_LENGTH);
+    }
 }

@@ -30,6 +30,9 @@ public final class KvStatus
     /** There is a value under the key that is no lock. Nothing has changed. */
     public static final int NOT_A_LOCK = 8;
 
+    private static final String[] NAMES = {
+        "OK", "NOT_FOUND", "CAS_MISMATCH", "TOO_LARGE", "FULL", "MALFORMED", "HELD", "NOT_HELD", "NOT_A_LOCK"};
+
     private KvStatus()
     {
     }
@@ -37,19 +40,7 @@ public final class KvStatus
     /** The name of a status, for messages to people. */
     public static String name(final int status)
     {
-        return switch (status)
-        {
-            case OK -> "OK";
-            case NOT_FOUND -> "NOT_FOUND";
-            case CAS_MISMATCH -> "CAS_MISMATCH";
-            case TOO_LARGE -> "TOO_LARGE";
-            case FULL -> "FULL";
-            case MALFORMED -> "MALFORMED";
-            case HELD -> "HELD";
-            case NOT_HELD -> "NOT_HELD";
-            case NOT_A_LOCK -> "NOT_A_LOCK";
-            default -> "UNKNOWN(" + status + ")";
-        };
+        return status >= 0 && status < NAMES.length ? NAMES[status] : "UNKNOWN(" + status + ")";
     }
 
     /** What a refusal means and what can be done, for messages to people. */

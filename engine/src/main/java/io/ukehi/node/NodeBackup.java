@@ -16,24 +16,15 @@ import java.util.concurrent.TimeUnit;
  * Serves the newest snapshot as a backup. A thread of the HTTP endpoint reads the files. The duty cycle only keeps
  * them, and takes a snapshot if the newest one is too old.
  */
-final class NodeBackup
+record NodeBackup(NodeContext context, NodeParts parts)
 {
     /** Less than the endpoint gives a request. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long POLL_MS = 100;
 
-    private final NodeContext context;
-    private final NodeParts parts;
-
     /** What the duty cycle finds. */
     private record Found(SnapshotHold snapshot, long index, boolean isTaken, boolean isOffered)
     {
-    }
-
-    NodeBackup(final NodeContext context, final NodeParts parts)
-    {
-        this.context = context;
-        this.parts = parts;
     }
 
     /** As {@link ServedMember#backUp}. */

@@ -27,112 +27,105 @@ public final class NodeCounters implements AutoCloseable
     public enum Kind
     {
         /** {@link NodeRole}, by value. */
-        ROLE("role"),
+        ROLE,
 
         /** Current term. */
-        TERM("term"),
+        TERM,
 
         /** Member id of the leader, -1 if none is known. */
-        LEADER_ID("leader-id"),
+        LEADER_ID,
 
         /** Oldest index in the log. */
-        FIRST_INDEX("first-index"),
+        FIRST_INDEX,
 
         /** Newest index in the log. */
-        LAST_INDEX("last-index"),
+        LAST_INDEX,
 
         /** Highest index that is as durable as configured. */
-        DURABLE_INDEX("durable-index"),
+        DURABLE_INDEX,
 
         /** Highest index known to be committed. */
-        COMMIT_INDEX("commit-index"),
+        COMMIT_INDEX,
 
         /** Highest index that the state contains. */
-        APPLIED_INDEX("applied-index"),
+        APPLIED_INDEX,
 
         /** Elections in which this member stood. */
-        ELECTION_COUNT("election-count"),
+        ELECTION_COUNT,
 
         /** Errors reported. */
-        ERROR_COUNT("error-count"),
+        ERROR_COUNT,
 
         /** Invalid messages from peers and clients that were dropped or refused. */
-        DROP_COUNT("drop-count"),
+        DROP_COUNT,
 
         /** Clients connected. */
-        SESSION_COUNT("session-count"),
+        SESSION_COUNT,
 
         /** Highest index that the node may have acknowledged and lost; 0 if none. See {@link NodeRole#DOUBTFUL}. */
-        DOUBTFUL_TO("doubtful-to"),
+        DOUBTFUL_TO,
 
         /** First entry of the log that is known to be damaged and not repaired yet; 0 if there is none. */
-        DAMAGED_INDEX("damaged-index"),
+        DAMAGED_INDEX,
 
         /** Damaged entries that were repaired from other members since the start. */
-        REPAIR_COUNT("repair-count"),
+        REPAIR_COUNT,
 
         /** Index of the newest durable snapshot; 0 if there is none. */
-        SNAPSHOT_INDEX("snapshot-index"),
+        SNAPSHOT_INDEX,
 
         /** Bytes of snapshots sent to peers since the start. */
-        SNAPSHOT_SENT_BYTES("snapshot-sent-bytes"),
+        SNAPSHOT_SENT_BYTES,
 
         /** Progress of the snapshot that the node receives, in percent; -1 if it receives none. */
-        SNAPSHOT_RECEIVED_PERCENT("snapshot-received-percent"),
+        SNAPSHOT_RECEIVED_PERCENT,
 
         /** Progress of the slowest snapshot that the node sends, in percent; -1 if it sends none. */
-        SNAPSHOT_SENT_PERCENT("snapshot-sent-percent"),
+        SNAPSHOT_SENT_PERCENT,
 
         /** Bytes written of the snapshot that the node takes; -1 if it takes none. */
-        SNAPSHOT_TAKEN_BYTES("snapshot-taken-bytes"),
+        SNAPSHOT_TAKEN_BYTES,
 
         /** Progress of the snapshot that the node loads, in percent; -1 if it loads none. */
-        SNAPSHOT_LOADED_PERCENT("snapshot-loaded-percent"),
+        SNAPSHOT_LOADED_PERCENT,
 
         /** Last index that the node replays before it takes part; at least that of the newest snapshot. */
-        REPLAY_TO_INDEX("replay-to-index"),
+        REPLAY_TO_INDEX,
 
         /** Repeated commands of clients, which were answered again or were still under way. */
-        REPEAT_COUNT("repeat-count"),
+        REPEAT_COUNT,
 
         /** Clients refused because of the session limit. */
-        REFUSED_CLIENT_COUNT("refused-client-count"),
+        REFUSED_CLIENT_COUNT,
 
         /** Clients disconnected after the session timeout. */
-        SILENT_CLIENT_COUNT("silent-client-count"),
+        SILENT_CLIENT_COUNT,
 
         /** Clients disconnected because they did not read their replies. */
-        SLOW_CLIENT_COUNT("slow-client-count"),
+        SLOW_CLIENT_COUNT,
 
         /** Clients replaced by newcomers because they had sent only Connect. */
-        HALF_OPEN_CLIENT_COUNT("half-open-client-count"),
+        HALF_OPEN_CLIENT_COUNT,
 
         /** Highest index that the leader says is committed, as far as this member has heard. */
-        LEADER_COMMIT_INDEX("leader-commit-index"),
+        LEADER_COMMIT_INDEX,
 
         /** Commands at the leader that are not committed and applied yet. */
-        PENDING_COUNT("pending-count"),
+        PENDING_COUNT,
 
         /** Duty cycles that began more than 10 ms late: the process was paused, or a callback was slow. */
-        LATE_CYCLE_COUNT("late-cycle-count"),
+        LATE_CYCLE_COUNT,
 
         /** Bytes of the state, as the state machine counts them; -1 if it does not. */
-        STATE_SIZE("state-size"),
+        STATE_SIZE,
 
         /** Limit of the state's bytes on which the members have agreed; -1 if there is none. */
-        STATE_LIMIT("state-limit");
-
-        private final String label;
-
-        Kind(final String label)
-        {
-            this.label = label;
-        }
+        STATE_LIMIT;
 
         /** The name in the label of the Aeron counter. */
         String label()
         {
-            return label;
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -164,7 +157,7 @@ public final class NodeCounters implements AutoCloseable
             key.putLong(0, clusterId, LITTLE_ENDIAN);
             key.putInt(8, groupId, LITTLE_ENDIAN);
             key.putInt(12, memberId, LITTLE_ENDIAN);
-            final byte[] label = ("ukehi " + kind.label + " - cluster " + clusterId + " group " + groupId +
+            final byte[] label = ("ukehi " + kind.label() + " - cluster " + clusterId + " group " + groupId +
                 " member " + memberId).getBytes(StandardCharsets.US_ASCII);
             final Counter counter = aeron.addCounter(
                 TYPE_ID_BASE + kind.ordinal(), key, 0, KEY_LENGTH, new UnsafeBuffer(label), 0, label.length);

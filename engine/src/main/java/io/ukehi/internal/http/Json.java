@@ -7,6 +7,8 @@ import java.util.Map;
 /** Writes maps, lists, texts, numbers, truth values and null as JSON (RFC 8259). */
 public final class Json
 {
+    private static final int DELETE = 0x7F;
+
     private Json()
     {
     }
@@ -60,21 +62,20 @@ public final class Json
     private static void appendText(final String value, final StringBuilder text)
     {
         text.append('"');
-        for (int i = 0; i < value.length(); i++)
+        for (final int c : value.codePoints().toArray())
         {
-            final char c = value.charAt(i);
             if ('"' == c || '\\' == c)
             {
-                text.append('\\').append(c);
+                text.append('\\').appendCodePoint(c);
             }
-            else if (c < ' ' || Character.isSurrogate(c))
+            else if (c < ' ' || DELETE == c || Character.SURROGATE == Character.getType(c))
             {
-                // A single surrogate has no encoding in UTF-8; as an escape, both halves of a pair are correct too.
-                text.append(String.format("\\u%04x", (int)c));
+                // A single surrogate has no encoding in UTF-8.
+                text.append(String.format("\\u%04x", c));
             }
             else
             {
-                text.append(c);
+                text.appendCodePoint(c);
             }
         }
         text.append('"');

@@ -9,25 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** What the page shows of the cluster. This member asks the endpoints of the others for their status. */
-final class Overview
+/**
+ * What the page shows of the cluster. This member asks the endpoints of the others for their status.
+ *
+ * @param statusPath where other members serve their status.
+ * @param fetchers   runs requests to other members.
+ */
+record Overview(ServedMember member, String statusPath, Executor fetchers)
 {
     private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(700);
-
-    private final ServedMember member;
-    private final String statusPath;
-    private final Executor fetchers;
-
-    /**
-     * @param statusPath where other members serve their status.
-     * @param fetchers   runs requests to other members.
-     */
-    Overview(final ServedMember member, final String statusPath, final Executor fetchers)
-    {
-        this.statusPath = statusPath;
-        this.member = member;
-        this.fetchers = fetchers;
-    }
 
     /** Null if this member does not answer in time. */
     Map<String, Object> read() throws InterruptedException

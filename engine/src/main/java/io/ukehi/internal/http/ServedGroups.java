@@ -9,21 +9,13 @@ import java.util.Map;
  * A member with several groups. It is healthy if all groups are. What concerns one group is that of the first; each
  * group has its own answers below {@code /groups/ID/}.
  */
-public final class ServedGroups implements ServedMember
+public record ServedGroups(List<ServedMember> groups) implements ServedMember
 {
     /** Begins the paths of a group; its id follows. */
     static final String PATH = "/groups/";
 
     /** A path is that of no group. */
     static final int NONE = -1;
-
-    private final List<ServedMember> groups;
-
-    /** @param groups by id. */
-    public ServedGroups(final List<ServedMember> groups)
-    {
-        this.groups = List.copyOf(groups);
-    }
 
     /** The group in a path, {@link #NONE} if there is none. */
     static int idOf(final String path)
@@ -36,12 +28,6 @@ public final class ServedGroups implements ServedMember
     static String pathWithin(final String path)
     {
         return path.substring(path.indexOf('/', PATH.length()));
-    }
-
-    @Override
-    public List<ServedMember> groups()
-    {
-        return groups;
     }
 
     private static String problemOf(final int groupId, final String problem)

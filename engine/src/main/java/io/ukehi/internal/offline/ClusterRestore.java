@@ -34,8 +34,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The cluster has an identity of its own, so members of the old one cannot join it. The identity must be new for each
  * restore: two clusters from one backup have different entries at the same index.
+ *
+ * @param configuration the members and the identity of the new cluster.
  */
-public final class ClusterRestore
+public record ClusterRestore(List<BackupFile.Part> groups, Configuration configuration)
 {
     /**
      * Terms that are left out. The old cluster had elections after the backup, and its fencing tokens begin with their
@@ -48,15 +50,6 @@ public final class ClusterRestore
 
     /** A file system's own directory. */
     private static final String LOST_AND_FOUND = "lost+found";
-
-    private final List<BackupFile.Part> groups;
-    private final Configuration configuration;
-
-    private ClusterRestore(final List<BackupFile.Part> groups, final Configuration configuration)
-    {
-        this.groups = groups;
-        this.configuration = configuration;
-    }
 
     /**
      * Verifies a backup, and changes nothing.
@@ -82,12 +75,6 @@ public final class ClusterRestore
             addresses.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)))
             .withIdentity(drawn);
         return new ClusterRestore(BackupFile.verify(backup), configuration);
-    }
-
-    /** The members and the identity of the new cluster. */
-    public Configuration configuration()
-    {
-        return configuration;
     }
 
     /** Describes the state of each group. */

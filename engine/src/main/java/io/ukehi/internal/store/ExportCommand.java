@@ -32,7 +32,7 @@ public final class ExportCommand implements Callable<Integer>
             {
                 if (!entry.isLock())
                 {
-                    Terminal.print(ScanFormat.pair(entry.key(), entry.value()));
+                    Terminal.print(ScanFormat.JSON.line(entry.key(), entry.value()));
                 }
             }
         }

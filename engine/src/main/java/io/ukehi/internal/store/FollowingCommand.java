@@ -2,11 +2,13 @@ package io.ukehi.internal.store;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.options.ClusterCommand;
+import io.ukehi.internal.options.Output;
 import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -88,14 +90,15 @@ abstract class FollowingCommand extends ClusterCommand
     }
 
     /** Prints a line of the source that is being polled. */
-    final void print(final byte[] line)
+    final void print(final Map<String, Object> fields)
     {
         if (count > 0)
         {
             count--;
-            final byte[] own =
-                isPositioned ? ScanFormat.positioned(sources.get(polled).position.get(), output.isJson(), line) : line;
-            Terminal.print(sources.size() > 1 ? ScanFormat.grouped(polled, output.isJson(), own) : own);
+            final Map<String, Object> line = Output.object("groupId", sources.size() > 1 ? polled : null,
+                "position", isPositioned ? sources.get(polled).position.get() : null);
+            line.putAll(fields);
+            Terminal.print((output.isJson() ? ScanFormat.JSON : ScanFormat.ESCAPED).line(line));
             System.out.flush();
         }
     }

@@ -87,7 +87,7 @@ public final class GetCommand extends ClusterCommand
             }
             if (output.isJson())
             {
-                Terminal.print(ScanFormat.pair(keyBytes, value));
+                Terminal.print(ScanFormat.JSON.line(keyBytes, value));
                 return 0;
             }
             if (isRaw)

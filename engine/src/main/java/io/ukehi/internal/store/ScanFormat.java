@@ -1,139 +1,87 @@
 package io.ukehi.internal.store;
 
-import io.ukehi.kv.KvCommand;
+import io.ukehi.internal.http.Json;
+import io.ukehi.internal.options.Output;
 import io.ukehi.kv.KvEntry;
-import io.ukehi.push.Position;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** How {@code ukehi scan} prints an entry: one line, unless a plain key or value contains line breaks. */
+/**
+ * How commands print keys and values: a line for each entry or event, unless it is plain and has line breaks. A line is
+ * made of fields with names. Their values are bytes, lists of further fields, or what {@link Json} writes.
+ */
 enum ScanFormat
 {
     /** Key, tab, value, as they are. */
-    PLAIN
-    {
-        @Override
-        byte[] line(final KvEntry entry)
-        {
-            final ByteArrayOutputStream line = new ByteArrayOutputStream();
-            line.writeBytes(entry.key());
-            line.write('\t');
-            line.writeBytes(entry.value());
-            line.write('\n');
-            return line.toByteArray();
-        }
-    },
+    PLAIN,
 
-    /** Key, tab, value; {@code \t \n \r \\}, and {@code \xHH} for other control characters and what is no UTF-8. */
-    ESCAPED
-    {
-        @Override
-        byte[] line(final KvEntry entry)
-        {
-            return utf8(escaped(entry.key()) + '\t' + escaped(entry.value()) + '\n');
-        }
-    },
+    /** Fields between tabs; {@code \t \n \r \\}, and {@code \xHH} for other control characters and what is no UTF-8. */
+    ESCAPED,
 
-    /** An object with {@code key}, {@code value} and {@code version}; {@code keyBase64}... for what is no UTF-8. */
-    JSON
-    {
-        @Override
-        byte[] line(final KvEntry entry)
-        {
-            return utf8("{" + json("key", entry.key()) + "," + json("value", entry.value()) + ",\"version\":" +
-                entry.version() + (entry.isLock() ? ",\"lock\":true}\n" : "}\n"));
-        }
-    };
+    /** An object. The name of bytes that are no UTF-8 ends with {@code Base64}. */
+    JSON;
 
     private static final int DELETE = 0x7F;
 
-    /** A line with an object of {@code key} and {@code value}. */
-    static byte[] pair(final byte[] key, final byte[] value)
-    {
-        return utf8("{" + json("key", key) + "," + json("value", value) + "}\n");
-    }
-
-    /** A line with an object for a change; without a value if the key was deleted. */
-    static byte[] change(final long revision, final String operation, final byte[] key, final byte[] value)
-    {
-        return utf8("{\"revision\":" + revision + ",\"operation\":\"" + operation + "\"," + json("key", key) +
-            (null == value ? "" : "," + json("value", value)) + "}\n");
-    }
-
-    /** The same as text, separated by tabs. */
-    static byte[] changeText(final long revision, final String operation, final byte[] key, final byte[] value)
-    {
-        return utf8(revision + "\t" + operation + '\t' + escaped(key) +
-            (null == value ? "" : '\t' + escaped(value)) + '\n');
-    }
-
-    /** A line with an object for a command. */
-    static byte[] command(final long index, final Instant time, final KvCommand command)
-    {
-        return utf8("{\"index\":" + index + ",\"time\":\"" + time + "\"," + json(command) + "}\n");
-    }
-
-    /** The same for people, separated by tabs. */
-    static byte[] commandText(final long index, final Instant time, final KvCommand command)
-    {
-        return utf8(index + "\t" + time + '\t' + text(command) + '\n');
-    }
-
-    /** A line of text or with an object, with the id of a group as its first field. */
-    static byte[] grouped(final int groupId, final boolean isJson, final byte[] line)
-    {
-        final String text = new String(line, StandardCharsets.UTF_8);
-        return utf8(isJson ? "{\"groupId\":" + groupId + "," + text.substring(1) : groupId + "\t" + text);
-    }
-
-    /** The same with a position. */
-    static byte[] positioned(final Position position, final boolean isJson, final byte[] line)
-    {
-        final String text = new String(line, StandardCharsets.UTF_8);
-        return utf8(isJson ? "{\"position\":\"" + position + "\"," + text.substring(1) : position + "\t" + text);
-    }
-
-    private static String json(final KvCommand command)
-    {
-        final StringBuilder json = new StringBuilder("\"operation\":\"").append(command.operation()).append('"');
-        if (command.key().length > 0)
-        {
-            json.append(',').append(json("key", command.key()));
-        }
-        if (null != command.value())
-        {
-            json.append(',').append(json("value", command.value()));
-        }
-        if (!command.parts().isEmpty())
-        {
-            json.append(command.parts().stream().map(part -> "{" + json(part) + "}")
-                .collect(Collectors.joining(",", ",\"parts\":[", "]")));
-        }
-        return json.toString();
-    }
-
-    private static String text(final KvCommand command)
-    {
-        final StringBuilder text = new StringBuilder(command.operation());
-        if (command.key().length > 0)
-        {
-            text.append('\t').append(escaped(command.key()));
-        }
-        if (null != command.value())
-        {
-            text.append('\t').append(escaped(command.value()));
-        }
-        command.parts().forEach(part -> text.append('\t').append(text(part)));
-        return text.toString();
-    }
-
     /** Everything that is printed of an entry, with the line's end. */
-    abstract byte[] line(KvEntry entry);
+    byte[] line(final KvEntry entry)
+    {
+        return JSON == this ?
+            line(Output.object("key", entry.key(), "value", entry.value(), "version", entry.version(),
+            "lock", entry.isLock() ? true : null)) : line(entry.key(), entry.value());
+    }
+
+    byte[] line(final byte[] key, final byte[] value)
+    {
+        return PLAIN != this ? line(Output.object("key", key, "value", value)) : ByteBuffer
+            .allocate(key.length + value.length + 2).put(key).put((byte)'\t').put(value).put((byte)'\n').array();
+    }
+
+    /** Leaves out the fields that are null. */
+    byte[] line(final Map<?, ?> fields)
+    {
+        return ((JSON == this ? Json.of(json(fields)) : tabbed(fields)) + '\n').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String tabbed(final Object value)
+    {
+        return switch (value)
+        {
+            case final Map<?, ?> fields -> tabbed(fields.values());
+            case final Collection<?> values ->
+                values.stream().filter(Objects::nonNull).map(ScanFormat::tabbed).collect(Collectors.joining("\t"));
+            case final byte[] bytes -> escaped(bytes);
+            default -> value.toString();
+        };
+    }
+
+    private static Map<Object, Object> json(final Map<?, ?> fields)
+    {
+        final Map<Object, Object> object = new LinkedHashMap<>();
+        fields.forEach((name, value) ->
+        {
+            if (value instanceof final byte[] bytes)
+            {
+                final String text = text(bytes);
+                object.put(null == text ? name + "Base64" : name,
+                    null == text ? Base64.getEncoder().encodeToString(bytes) : text);
+            }
+            else if (null != value)
+            {
+                object.put(name, value instanceof final List<?> parts ?
+                    parts.stream().map(part -> json((Map<?, ?>)part)).toList() : value);
+            }
+        });
+        return object;
+    }
 
     /** Whether a plain line would be ambiguous, because key or value contain control characters. */
     static boolean isPlain(final KvEntry entry)
@@ -156,11 +104,6 @@ enum ScanFormat
     private static boolean isControl(final int symbol)
     {
         return symbol >= 0 && symbol < ' ' || DELETE == symbol;
-    }
-
-    private static byte[] utf8(final String text)
-    {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Null if the bytes are no UTF-8. */
@@ -198,33 +141,5 @@ enum ScanFormat
             }
         }
         return escaped.toString();
-    }
-
-    /** With {@code Base64} behind the name if the bytes are no UTF-8. */
-    private static String json(final String name, final byte[] bytes)
-    {
-        final String text = text(bytes);
-        if (null == text)
-        {
-            return "\"" + name + "Base64\":\"" + Base64.getEncoder().encodeToString(bytes) + "\"";
-        }
-        final StringBuilder json = new StringBuilder(text.length() + 16).append('"').append(name).append("\":\"");
-        for (int i = 0; i < text.length(); i++)
-        {
-            final char symbol = text.charAt(i);
-            if ('"' == symbol || '\\' == symbol)
-            {
-                json.append('\\').append(symbol);
-            }
-            else if (isControl(symbol))
-            {
-                json.append(String.format("\\u%04x", (int)symbol));
-            }
-            else
-            {
-                json.append(symbol);
-            }
-        }
-        return json.append('"').toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.store;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.options.Output;
 import io.ukehi.kv.KvCommand;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
@@ -8,6 +9,7 @@ import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
 import java.time.Instant;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,9 +56,17 @@ public final class TailCommand extends FollowingCommand implements LogListener
     @Override
     public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
     {
-        final KvCommand command = KvCommand.read(buffer, offset, length);
-        final Instant time = Instant.ofEpochSecond(0, header.clusterTimeNs());
-        print(output.isJson() ?
-            ScanFormat.command(header.index(), time, command) : ScanFormat.commandText(header.index(), time, command));
+        final Map<String, Object> fields =
+            Output.object("index", header.index(), "time", Instant.ofEpochSecond(0, header.clusterTimeNs()));
+        fields.putAll(fieldsOf(KvCommand.read(buffer, offset, length)));
+        print(fields);
+    }
+
+    private static Map<String, Object> fieldsOf(final KvCommand command)
+    {
+        return Output.object(
+            "operation", command.operation(), "key", 0 == command.key().length ? null : command.key(),
+            "value", command.value(),
+            "parts", command.parts().isEmpty() ? null : command.parts().stream().map(TailCommand::fieldsOf).toList());
     }
 }

@@ -3,6 +3,7 @@ package io.ukehi.internal.store;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.options.Arguments;
+import io.ukehi.internal.options.Output;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatch;
@@ -60,19 +61,13 @@ public final class WatchCommand extends FollowingCommand implements KvWatchListe
     @Override
     public void onPut(final KvEntry entry)
     {
-        print(entry.version(), "put", entry.key(), entry.value());
+        print(Output.object(
+            "revision", entry.version(), "operation", "put", "key", entry.key(), "value", entry.value()));
     }
 
     @Override
     public void onDelete(final byte[] deleted, final long revision)
     {
-        print(revision, "delete", deleted, null);
-    }
-
-    private void print(final long revision, final String operation, final byte[] changed, final byte[] value)
-    {
-        print(output.isJson() ?
-            ScanFormat.change(revision, operation, changed, value) :
-            ScanFormat.changeText(revision, operation, changed, value));
+        print(Output.object("revision", revision, "operation", "delete", "key", deleted));
     }
 }

@@ -1,12 +1,16 @@
 package io.ukehi.internal.trial;
 
 import io.ukehi.check.History;
+import io.ukehi.internal.http.Json;
+import io.ukehi.internal.options.Output;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * All operations of all clients. Each client records its own; {@code ukehi chaos} joins them at the end. Values are
@@ -71,15 +75,9 @@ public final class ChaosHistory
     /** Greatest number of operations on one key whose outcome is unknown. */
     public long mostUnknown()
     {
-        final long[] unknown = new long[keyCount];
-        rows.stream().filter(row -> History.UNKNOWN == row.outcome && History.GET != row.kind)
-            .forEach(row -> unknown[row.key]++);
-        long most = 0;
-        for (final long count : unknown)
-        {
-            most = Math.max(most, count);
-        }
-        return most;
+        return rows.stream().filter(row -> History.UNKNOWN == row.outcome && History.GET != row.kind)
+            .collect(Collectors.groupingBy(row -> row.key, Collectors.counting()))
+            .values().stream().reduce(0L, Math::max);
     }
 
     /**
@@ -108,46 +106,34 @@ public final class ChaosHistory
     public void write(final Writer to) throws IOException
     {
         rows.sort(Comparator.comparingLong(row -> row.callNs));
-        final PrintWriter out = new PrintWriter(to);
         for (final Row row : rows)
         {
             if (0 == row.lagNs)
             {
-                out.println(json(row));
+                to.append(Json.of(objectOf(row))).append('\n');
             }
         }
-        out.flush();
-        if (out.checkError())
-        {
-            throw new IOException("the history cannot be written");
-        }
+        to.flush();
     }
 
-    public static String json(final Row row)
+    private static Map<String, Object> objectOf(final Row row)
     {
-        final StringBuilder text = new StringBuilder(160);
-        text.append("{\"client\":").append(row.client)
-            .append(",\"op\":\"").append(OPS[row.kind])
-            .append("\",\"key\":\"k").append(row.key).append('"');
-        if (History.PUT == row.kind || History.CAS == row.kind)
+        final boolean isCas = History.CAS == row.kind;
+        final Map<String, Object> object = Output.object("client", row.client, "op", OPS[row.kind],
+            "key", "k" + row.key, "value", isCas || History.PUT == row.kind ? textOf(row.value) : null,
+            "old", isCas ? textOf(row.expected) : null, "call", row.callNs);
+        object.values().removeIf(Objects::isNull);
+        object.put("ret", History.UNKNOWN == row.outcome ? null : row.retNs);
+        object.put("outcome", OUTCOMES[row.outcome]);
+        if (History.COMMITTED == row.outcome && (isCas || History.GET == row.kind))
         {
-            text.append(",\"value\":\"").append(row.value).append('"');
+            object.put("result", isCas ? (Object)(History.OK == row.status) : textOf(row.result));
         }
-        if (History.CAS == row.kind && NO_VALUE != row.expected)
-        {
-            text.append(",\"old\":\"").append(row.expected).append('"');
-        }
-        text.append(",\"call\":").append(row.callNs)
-            .append(",\"ret\":").append(History.UNKNOWN == row.outcome ? "null" : Long.toString(row.retNs))
-            .append(",\"outcome\":\"").append(OUTCOMES[row.outcome]).append('"');
-        if (History.COMMITTED == row.outcome && History.GET == row.kind)
-        {
-            text.append(",\"result\":").append(NO_VALUE == row.result ? "null" : "\"" + row.result + '"');
-        }
-        if (History.COMMITTED == row.outcome && History.CAS == row.kind)
-        {
-            text.append(",\"result\":").append(History.OK == row.status);
-        }
-        return text.append('}').toString();
+        return object;
+    }
+
+    private static String textOf(final long value)
+    {
+        return NO_VALUE == value ? null : Long.toString(value);
     }
 }

@@ -10,17 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Checks at the end that the cluster holds every acknowledged write, and that all members are equal. */
-public final class DemoVerifier
+public record DemoVerifier(UkehiClient client)
 {
     private static final int SCAN_LIMIT = 4096;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
-
-    private final UkehiClient client;
-
-    public DemoVerifier(final UkehiClient client)
-    {
-        this.client = client;
-    }
 
     /** Reads all that the store holds, and compares it with what was written. */
     public void readAll(final DemoWrites writes)
