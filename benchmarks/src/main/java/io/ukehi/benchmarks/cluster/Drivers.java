@@ -16,6 +16,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
  */
 final class Drivers
 {
+    private static final String DEFAULTS = "ukehi.bench.defaults";
     private static final String[][] PROPERTIES = {
         {"aeron.mtu.length", "8k"},
         {"aeron.ipc.mtu.length", "8k"},
@@ -30,9 +31,13 @@ final class Drivers
     {
     }
 
-    /** Before anything of Aeron is used. What the user has set stays. */
+    /** Before anything of Aeron is used. What the user has set stays, and with {@value #DEFAULTS} all does. */
     static void setProperties()
     {
+        if (Boolean.getBoolean(DEFAULTS))
+        {
+            return;
+        }
         for (final String[] property : PROPERTIES)
         {
             if (null == System.getProperty(property[0]))

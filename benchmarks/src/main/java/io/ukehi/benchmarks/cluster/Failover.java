@@ -4,11 +4,13 @@ import java.io.PrintStream;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * How long nothing is committed after the leader's process gets SIGKILL: from the kill to the first echo of a command
- * that was due after it, with a command due each millisecond. A new cluster for each kill.
+ * that was due after it, with a command due each millisecond. It also counts the commands that the client
+ * accepted and that were never answered. A new cluster for each kill.
  */
 final class Failover
 {
@@ -16,6 +18,7 @@ final class Failover
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LOAD_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long SHOWN_NS = TimeUnit.MILLISECONDS.toNanos(Acknowledgements.TO_MS);
     /** One a millisecond, as long as is waited for at most. */
     private static final int ECHO_LIMIT = 100_000;
@@ -25,6 +28,9 @@ final class Failover
     private final FailoverFiles files = new FailoverFiles();
     private int echoCount;
     private long newestStampNs;
+    /** Stamps of the accepted commands that have no answer yet. */
+    private final LongHashSet unanswered = new LongHashSet();
+    private int acceptedCount;
 
     /** What is known of all kills so far. */
     FailoverFiles files()
@@ -38,6 +44,8 @@ final class Failover
     {
         final double[] gapsMs = new double[kills];
         final double[] startsMs = new double[kills];
+        final int[] accepted = new int[kills];
+        final int[] lost = new int[kills];
         for (int i = 0; i < kills; i++)
         {
             final long startNs = System.nanoTime();
@@ -47,6 +55,8 @@ final class Failover
                 awaitEchoOf(cluster, newestStampNs);
                 startsMs[i] = (System.nanoTime() - startNs) / 1e6;
                 echoCount = 0;
+                acceptedCount = 0;
+                unanswered.clear();
                 load(cluster, LOAD_NS);
                 cluster.kill(cluster.leaderId());
                 final long killedNs = System.nanoTime();
@@ -55,14 +65,20 @@ final class Failover
                 gapsMs[i] = gapNs / 1e6;
                 load(cluster, SHOWN_NS - gapNs);
                 files.add(system.title(), new Acknowledgements(echoesNs, echoCount, killedNs, gapNs));
+                drain(cluster);
+                accepted[i] = acceptedCount;
+                lost[i] = unanswered.size();
             }
         }
         Arrays.sort(gapsMs);
         Arrays.sort(startsMs);
+        Arrays.sort(accepted);
+        Arrays.sort(lost);
         out.printf("%-20s %2d kills: no commit for %.0f ms (median), %.0f to %.0f ms; " +
+            "%d commands accepted (median), %d never answered (median), %d to %d; " +
             "%d processes to first commit %.0f ms (median)%n",
-            system.title(), kills, gapsMs[kills / 2], gapsMs[0], gapsMs[kills - 1], settings.nodes(),
-            startsMs[kills / 2]);
+            system.title(), kills, gapsMs[kills / 2], gapsMs[0], gapsMs[kills - 1],
+            accepted[kills / 2], lost[kills / 2], lost[0], lost[kills - 1], settings.nodes(), startsMs[kills / 2]);
     }
 
     private void load(final EchoCluster cluster, final long durationNs)
@@ -72,6 +88,16 @@ final class Failover
         while (System.nanoTime() - endNs < 0)
         {
             dueNs = step(cluster, dueNs);
+        }
+    }
+
+    private void drain(final EchoCluster cluster)
+    {
+        final long endNs = System.nanoTime() + DRAIN_NS;
+        while (!unanswered.isEmpty() && System.nanoTime() - endNs < 0)
+        {
+            cluster.poll(this::onEcho);
+            Thread.yield();
         }
     }
 
@@ -104,12 +130,17 @@ final class Failover
             return dueNs;
         }
         message.putLong(0, nowNs, ByteOrder.LITTLE_ENDIAN);
-        cluster.offer(message, 0, LENGTH);
+        if (cluster.offer(message, 0, LENGTH))
+        {
+            acceptedCount++;
+            unanswered.add(nowNs);
+        }
         return nowNs + INTERVAL_NS;
     }
 
     private void onEcho(final long stampNs)
     {
+        unanswered.remove(stampNs);
         if (echoCount < ECHO_LIMIT)
         {
             echoesNs[echoCount++] = System.nanoTime();
