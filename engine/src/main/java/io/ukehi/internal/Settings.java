@@ -37,8 +37,8 @@ public final class Settings
         }
     }
 
-    /** Every node and every client begins with its settings. Without this check Agrona fails with a bare error. */
-    private static void checkJvm()
+    /** Without this check Agrona fails with a bare error. Every node and every client begins with its settings. */
+    public static void checkJvm()
     {
         final Module agrona = BitUtil.class.getModule();
         if (!Object.class.getModule().isExported("jdk.internal.misc", agrona))

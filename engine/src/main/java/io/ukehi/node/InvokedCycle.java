@@ -178,4 +178,10 @@ final class InvokedCycle
     {
         return inside.get();
     }
+
+    /** Whether this thread was the last one to invoke the node. */
+    boolean isInvoker()
+    {
+        return Thread.currentThread() == invoker;
+    }
 }

@@ -143,7 +143,10 @@ public final class NodeContext
         return settings.get(MEMBERS);
     }
 
-    /** Makes this node member 1 of a cluster of one, at {@code localhost:9001:9101}: for a first program or a test. */
+    /**
+     * Makes this node member 1 of a cluster of one, at {@code localhost:9001:9101}, for a first program. Its log stays
+     * in {@code ukehi-data/node-1} unless you set {@link #dataDirectory(Path)}, and the next start replays it.
+     */
     public NodeContext alone()
     {
         return memberId(1).members("1=localhost:9001:9101");

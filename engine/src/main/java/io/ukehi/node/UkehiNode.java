@@ -115,7 +115,8 @@ public final class UkehiNode implements AutoCloseable
         int leaderId;
         while ((leaderId = leaderId()) < 0)
         {
-            if (isStopped() || Thread.currentThread() == parts.runner())
+            if (isStopped() || Thread.currentThread() == parts.runner() ||
+                null != parts.invokedCycle && parts.invokedCycle.isInvoker())
             {
                 throw new IllegalStateException(
                     isStopped() ? "the node has stopped" : "the thread that runs the node cannot wait", failure());
@@ -123,14 +124,18 @@ public final class UkehiNode implements AutoCloseable
             if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout))
             {
                 throw new TimeoutException("member " + context.memberId() + " is " + role() + " and knows no leader " +
-                    "after " + timeout.toMillis() + " ms. A majority of these must run: " + context.members());
+                    "after " + timeout.toMillis() + " ms. A majority of these must run: " + context.members() +
+                    (context.useAgentInvoker() ? ", and another thread must call invoke()" : ""));
             }
             Thread.sleep(1);
         }
         return leaderId;
     }
 
-    /** Asks the state machine, on any member. The answer includes everything that was committed before the call. */
+    /**
+     * Asks the state machine, on any member. The answer includes everything that was committed before the call. Check
+     * {@link QueryResult#isAnswered()}: without a leader there is no answer, so call {@link #awaitLeader} first.
+     */
     public CompletableFuture<QueryResult> query(final byte[] query)
     {
         return query(Consistency.FOLLOWER, 0, new UnsafeBuffer(query), 0, query.length);

@@ -3,6 +3,8 @@ package io.ukehi.testkit;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.Invariant;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
@@ -12,6 +14,7 @@ import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -36,6 +39,8 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     private static final long CLIENT_ID = 1;
     /** No election and no heartbeat is due while a test lets time pass. */
     private static final long YEAR_NS = TimeUnit.DAYS.toNanos(365);
+    /** The client sends no keep-alives, so its session must not expire. */
+    private static final SessionLimits SESSIONS = new SessionLimits(1, 100 * YEAR_NS, 1024, 1 << 30, 1 << 30);
     private static final int MAX_IDLE_CYCLES = 100_000;
 
     private final Supplier<M> factory;
@@ -80,7 +85,9 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         machine.onMemoryPlan(1, 0);
         replica = new Replica(
             config, log, hardState, DoubtStore.NONE, message -> false, machine,
-            new ReplicaLimits(Math.max(MAX_LENGTH, machine.maxReplyLength())), this)
+            new ReplicaLimits(
+                ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
+                Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this)
             .snapshots(snapshots, SnapshotPolicy.BY_HAND);
         replica.start();
         runUntil(() -> Role.LEADER == replica.raft().role());
@@ -101,7 +108,9 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         new SessionCommandEntryEncoder().wrap(payload, 0).sessionId(sessionId).sequence(++sequence)
             .firstUnanswered(sequence);
         payload.putBytes(HEADER_LENGTH, command);
+        answer = null;
         runUntil(() -> replica.gate().propose(CLIENT_ID, payload, 0, payload.capacity()) >= 0);
+        Invariant.check(null != answer, "a command is applied", sequence);
         return answer;
     }
 

@@ -1,5 +1,7 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.Settings;
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
@@ -41,6 +43,7 @@ public final class StateMachineTester<M extends StateMachine>
     /** @param factory makes a new state machine with an empty state at each call. */
     public StateMachineTester(final Supplier<M> factory)
     {
+        Settings.checkJvm();
         final long epochNs = ChronoUnit.NANOS.between(Instant.EPOCH, START);
         members = List.of(new MemberInMemory<>(factory, epochNs), new MemberInMemory<>(factory, epochNs));
         members.forEach(MemberInMemory::start);
@@ -169,7 +172,13 @@ public final class StateMachineTester<M extends StateMachine>
 
     private void compareStates(final String when)
     {
-        if (members.getFirst().replica.stateDigest() != members.getLast().replica.stateDigest())
+        final Replica first = members.getFirst().replica;
+        final Replica second = members.getLast().replica;
+        if (first.engineDigest() != second.engineDigest())
+        {
+            throw difference("messages or timers differ " + when);
+        }
+        if (first.stateDigest() != second.stateDigest())
         {
             throw difference("states differ " + when);
         }

@@ -69,4 +69,14 @@ class FirstStepsTest
         assertThrows(IllegalStateException.class, () -> node.awaitLeader(Duration.ofHours(1)));
         assertFalse(node.query(new byte[1]).get().isAnswered());
     }
+
+    @Test
+    void shouldNotLetTheThreadThatInvokesANodeWaitForALeader()
+    {
+        try (UkehiNode node = UkehiNode.launch(context(1).useAgentInvoker(true)))
+        {
+            node.invoke();
+            assertThrows(IllegalStateException.class, () -> node.awaitLeader(Duration.ofSeconds(1)));
+        }
+    }
 }

@@ -126,6 +126,32 @@ class StateMachineTesterTest
     }
 
     @Test
+    void shouldKeepTheSessionWhileManyTimersFire()
+    {
+        final StateMachineTester<Counter> tester = new StateMachineTester<>(Counter::new);
+        tester.apply(new byte[2]);
+        tester.advance(Duration.ofMinutes(1230));
+        assertEquals("23", text(tester.apply(new byte[1])));
+        assertEquals(0, tester.machine().sessions);
+    }
+
+    @Test
+    void shouldCompareMessagesOfAStateMachineWithoutADigest()
+    {
+        final byte[] shared = {0};
+        final StateMachineTester<Counter> tester = new StateMachineTester<>(() -> new Counter()
+        {
+            @Override
+            public void onTimer(final CommandHeader header, final long timerId)
+            {
+                services.publish(7, new UnsafeBuffer(new byte[]{shared[0]++}), 0, 1);
+            }
+        });
+        tester.apply(new byte[1]);
+        assertThrows(AssertionError.class, () -> tester.advance(Duration.ofHours(1)));
+    }
+
+    @Test
     void shouldRunLongLogsAndTheBuiltInStore()
     {
         final StateMachineTester<Counter> tester = new StateMachineTester<>(Counter::new);

@@ -58,7 +58,6 @@ public final class Replica
     private final PendingReads reads;
     private final TimerTrigger timers;
     private final ReplicaListener listener;
-    private final StateMachine stateMachine;
     private final PendingProposals.Sink superseded;
     private final PendingProposals.Sink abandoned;
     private final int applyLimit;
@@ -91,7 +90,6 @@ public final class Replica
     {
         this.log = log;
         this.listener = listener;
-        this.stateMachine = stateMachine;
         this.superseded = listener::onSuperseded;
         this.abandoned = listener::onAbandoned;
         this.applyLimit = limits.applyLimit();
@@ -436,10 +434,16 @@ public final class Replica
         return applier.stateDigest();
     }
 
+    /** Digest of sessions, messages and timers, also if the state machine has none. */
+    public long engineDigest()
+    {
+        return applier.engineDigest();
+    }
+
     /** Bytes of the state at {@link #appliedIndex()}; -1 if the state machine does not count them. */
     public long stateSize()
     {
-        return stateMachine.stateSize();
+        return applier.stateSize();
     }
 
     /** Limit of {@link #stateSize()} on which the members have agreed; -1 if there is none. */

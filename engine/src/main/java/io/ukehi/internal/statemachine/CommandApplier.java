@@ -294,7 +294,27 @@ public final class CommandApplier
     public long stateDigest()
     {
         final long digest = state.get("stateDigest", state.stateMachine::stateDigest);
-        return 0 == digest ? 0 : digest + sessions.digest() + pushes.digest() + timers.digest();
+        return 0 == digest ? 0 : digest + engineDigest();
+    }
+
+    /** Digest of what the engine keeps beside the state machine: sessions, messages and timers. */
+    public long engineDigest()
+    {
+        return sessions.digest() + pushes.digest() + timers.digest();
+    }
+
+    /** As {@link StateMachine#stateSize()}. */
+    public long stateSize()
+    {
+        // Called in every cycle, so without a lambda and a boxed result.
+        try
+        {
+            return state.stateMachine.stateSize();
+        }
+        catch (final Throwable thrown)
+        {
+            throw state.failure("stateSize", thrown);
+        }
     }
 
     /** Passes a change of role or term on to the state machine. */
