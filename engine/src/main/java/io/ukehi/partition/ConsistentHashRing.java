@@ -6,9 +6,9 @@ import io.ukehi.internal.XxHash64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -71,24 +71,24 @@ public final class ConsistentHashRing
     {
         this.virtualNodes = virtualNodes;
         this.nodes = nodes.toArray(new RingNode[0]);
-        Arrays.sort(this.nodes, (a, b) -> a.name().compareTo(b.name()));
-        final int count = countPoints();
-        final Set<String> zoneNames = new HashSet<>();
-        for (final RingNode node : this.nodes)
-        {
-            zoneNames.add(node.zone());
-        }
-        zones = zoneNames.size();
+        Arrays.sort(this.nodes, Comparator.comparing(RingNode::name));
+        check();
+        zones = (int)Arrays.stream(this.nodes).map(RingNode::zone).distinct().count();
 
-        final long[] all = new long[count];
-        final int[] sizes = new int[this.nodes.length];
-        fill(all, sizes);
-        points = sortedDistinct(all.clone());
+        final List<long[]> pointsByNode = Arrays.stream(this.nodes).map(this::pointsOf).toList();
+        points = sortedDistinct(pointsByNode.stream().flatMapToLong(LongStream::of).toArray());
         owners = new int[points.length];
-        own(all, sizes);
+        // From the last name to the first, so that a point of two nodes belongs to the first one.
+        for (int i = this.nodes.length - 1; i >= 0; i--)
+        {
+            for (final long point : pointsByNode.get(i))
+            {
+                owners[Arrays.binarySearch(points, point)] = i;
+            }
+        }
     }
 
-    private int countPoints()
+    private void check()
     {
         if (0 == nodes.length || virtualNodes < 1)
         {
@@ -108,22 +108,14 @@ public final class ConsistentHashRing
         {
             throw new IllegalArgumentException("a ring has at most " + MAX_POINTS + " points: " + count);
         }
-        return (int)count;
     }
 
-    /** All points, node by node. */
-    private void fill(final long[] all, final int[] sizes)
+    private long[] pointsOf(final RingNode node)
     {
-        int at = 0;
-        for (int i = 0; i < nodes.length; i++)
-        {
-            final UnsafeBuffer name = new UnsafeBuffer(nodes[i].name().getBytes(UTF_8));
-            sizes[i] = POINTS_PER_VIRTUAL_NODE * virtualNodes * nodes[i].weight();
-            for (int seed = 0; seed < sizes[i]; seed++)
-            {
-                all[at++] = XxHash64.hash(name, 0, name.capacity(), seed);
-            }
-        }
+        final UnsafeBuffer name = new UnsafeBuffer(node.name().getBytes(UTF_8));
+        return LongStream.range(0, (long)POINTS_PER_VIRTUAL_NODE * virtualNodes * node.weight())
+            .map(seed -> XxHash64.hash(name, 0, name.capacity(), seed))
+            .toArray();
     }
 
     private static long[] sortedDistinct(final long[] values)
@@ -138,19 +130,6 @@ public final class ConsistentHashRing
             }
         }
         return size == values.length ? values : Arrays.copyOf(values, size);
-    }
-
-    /** From the last name to the first, so that a point of two nodes belongs to the first one. */
-    private void own(final long[] all, final int[] sizes)
-    {
-        int at = all.length;
-        for (int i = nodes.length - 1; i >= 0; i--)
-        {
-            for (int n = 0; n < sizes[i]; n++)
-            {
-                owners[Arrays.binarySearch(points, all[--at])] = i;
-            }
-        }
     }
 
     /** A new ring with another node. */
