@@ -226,23 +226,7 @@ public final class FileFencingGuard implements AutoCloseable
      */
     public boolean tryAccept(final long token)
     {
-        enter();
-        try
-        {
-            if (FencingToken.NONE == token || FencingToken.isBefore(token, highest))
-            {
-                return false;
-            }
-            if (token != highest)
-            {
-                store(token);
-            }
-            return true;
-        }
-        finally
-        {
-            isBusy.set(false);
-        }
+        return accept(token, true);
     }
 
     /**
@@ -255,32 +239,31 @@ public final class FileFencingGuard implements AutoCloseable
      */
     public boolean tryAcceptOnce(final long token)
     {
-        enter();
-        try
-        {
-            final boolean isNewer = FencingToken.isBefore(highest, token);
-            if (isNewer)
-            {
-                store(token);
-            }
-            return isNewer;
-        }
-        finally
-        {
-            isBusy.set(false);
-        }
+        return accept(token, false);
     }
 
-    private void enter()
+    private boolean accept(final long token, final boolean mayRepeat)
     {
         if (!isBusy.compareAndSet(false, true))
         {
             throw new IllegalStateException("the guard is closed, or in use by another thread");
         }
-        if (isUnknown)
+        try
+        {
+            if (isUnknown)
+            {
+                throw new UncheckedIOException(new IOException("the guard cannot be used after a failed write"));
+            }
+            final boolean isNewer = FencingToken.isBefore(highest, token);
+            if (isNewer)
+            {
+                store(token);
+            }
+            return isNewer || mayRepeat && FencingToken.NONE != token && highest == token;
+        }
+        finally
         {
             isBusy.set(false);
-            throw new UncheckedIOException(new IOException("the guard cannot be used after a failed write"));
         }
     }
 
