@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -349,11 +350,7 @@ final class ClientConnections implements AutoCloseable
             if (connection.isClosed || !connection.hasWork())
             {
                 connection.isBusy = false;
-                final ClientConnection last = busy.remove(busy.size() - 1);
-                if (last != connection)
-                {
-                    busy.set(i, last);
-                }
+                ArrayListUtil.fastUnorderedRemove(busy, i);
             }
         }
         return workCount;

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.GroupStreams;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -29,6 +30,10 @@ final class ClientResponseChannel
      */
     private static final String LINGER = "1s";
 
+    private static final Set<String> KNOWN_PARAMETERS = Set.of(
+        CommonContext.ENDPOINT_PARAM_NAME, CommonContext.ALIAS_PARAM_NAME,
+        CommonContext.MTU_LENGTH_PARAM_NAME, CommonContext.TERM_LENGTH_PARAM_NAME,
+        CommonContext.SOCKET_RCVBUF_PARAM_NAME, CommonContext.RECEIVER_WINDOW_LENGTH_PARAM_NAME);
     private static final Pattern ENDPOINT = Pattern.compile("(?:[A-Za-z0-9._-]{1,200}|\\[[0-9A-Fa-f:.]{2,60}])" +
         ":([0-9]{1,5})");
     private static final int MAX_PORT = 65_535;
@@ -54,7 +59,7 @@ final class ClientResponseChannel
             return null;
         }
         final boolean[] isRefused = {false};
-        uri.forEachParameter((name, value) -> isRefused[0] |= !isKnown(name));
+        uri.forEachParameter((name, value) -> isRefused[0] |= !KNOWN_PARAMETERS.contains(name));
         final String endpoint = uri.get(CommonContext.ENDPOINT_PARAM_NAME);
         if (isRefused[0])
         {
@@ -84,20 +89,6 @@ final class ClientResponseChannel
         {
             return null;
         }
-    }
-
-    private static boolean isKnown(final String name)
-    {
-        return switch (name)
-        {
-            case CommonContext.ENDPOINT_PARAM_NAME,
-                CommonContext.ALIAS_PARAM_NAME,
-                CommonContext.MTU_LENGTH_PARAM_NAME,
-                CommonContext.TERM_LENGTH_PARAM_NAME,
-                CommonContext.SOCKET_RCVBUF_PARAM_NAME,
-                CommonContext.RECEIVER_WINDOW_LENGTH_PARAM_NAME -> true;
-            default -> false;
-        };
     }
 
     private static boolean isEndpoint(final String endpoint)

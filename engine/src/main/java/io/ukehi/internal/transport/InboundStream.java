@@ -2,13 +2,13 @@ package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
 import io.aeron.FragmentAssembler;
-import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.aeron.status.ChannelEndpointStatus;
 import io.ukehi.internal.Invariant;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
@@ -109,7 +109,11 @@ final class InboundStream implements AutoCloseable
     /** Opens the subscription, or replaces a lost one. Never blocks. */
     int doWork(final long nowNs)
     {
-        freeEndedSessions();
+        Integer sessionId;
+        while (null != (sessionId = endedSessions.poll()))
+        {
+            assembler.freeSessionBuffer(sessionId);
+        }
         if (null != subscription)
         {
             return checkSubscription();
@@ -127,16 +131,6 @@ final class InboundStream implements AutoCloseable
             registrationId = Aeron.NULL_VALUE;
             listener.onChannelError(memberId, streamId, ex);
             return 1;
-        }
-    }
-
-    private void freeEndedSessions()
-    {
-        Integer sessionId = endedSessions.poll();
-        while (null != sessionId)
-        {
-            assembler.freeSessionBuffer(sessionId);
-            sessionId = endedSessions.poll();
         }
     }
 
@@ -164,7 +158,8 @@ final class InboundStream implements AutoCloseable
             return 0;
         }
         nextAttemptNs = nowNs + AeronPeers.RETRY_INTERVAL_NS;
-        registrationId = aeron.asyncAddSubscription(channel, streamId, null, this::onUnavailableImage);
+        registrationId = aeron.asyncAddSubscription(
+            channel, streamId, null, image -> endedSessions.offer(image.sessionId()));
         return 1;
     }
 
@@ -179,20 +174,12 @@ final class InboundStream implements AutoCloseable
         return 1;
     }
 
-    private void onUnavailableImage(final Image image)
-    {
-        endedSessions.offer(image.sessionId());
-    }
-
     @Override
     public void close()
     {
         aeron.asyncRemoveSubscription(registrationId);
         registrationId = Aeron.NULL_VALUE;
-        if (null != subscription)
-        {
-            subscription.close();
-            subscription = null;
-        }
+        CloseHelper.close(subscription);
+        subscription = null;
     }
 }
