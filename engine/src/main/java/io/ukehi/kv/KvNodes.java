@@ -117,7 +117,7 @@ final class KvNodes
             int comparison = Long.compareUnsigned(prefix, chunk.getLong(at + PREFIXES_OFFSET));
             if (0 == comparison)
             {
-                comparison = compareToRecord(key, keyOffset, keyLength, chunk.getLong(at + RECORDS_OFFSET));
+                comparison = KvRecord.compare(key, keyOffset, keyLength, arena, chunk.getLong(at + RECORDS_OFFSET));
                 if (0 == comparison)
                 {
                     return middle;
@@ -243,14 +243,5 @@ final class KvNodes
     void putNext(final long node, final long next)
     {
         arena.chunk(node).putLong(KvArena.offset(node) + NEXT_OFFSET, next);
-    }
-
-    private int compareToRecord(
-        final DirectBuffer key, final int keyOffset, final int keyLength, final long record)
-    {
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return KvRecord.compare(
-            key, keyOffset, keyLength, chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
     }
 }

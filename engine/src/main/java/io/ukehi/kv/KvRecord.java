@@ -37,16 +37,10 @@ final class KvRecord
     {
     }
 
-    /** Length of a record without an expiry. */
-    static int length(final int keyLength, final int valueLength)
-    {
-        return KEY_OFFSET + keyLength + valueLength;
-    }
-
     /** Length of a record. */
     static int length(final int keyLength, final int valueLength, final boolean isExpiring)
     {
-        return length(keyLength, valueLength) + (isExpiring ? Long.BYTES : 0);
+        return KEY_OFFSET + keyLength + valueLength + (isExpiring ? Long.BYTES : 0);
     }
 
     /** Writes the lengths, and the expiry unless it is 0. */
@@ -157,6 +151,15 @@ final class KvRecord
             }
         }
         return Integer.compare(lengthA, lengthB);
+    }
+
+    /** Compares a key with that of a record in an arena. */
+    static int compare(
+        final DirectBuffer key, final int keyOffset, final int keyLength, final KvArena arena, final long record)
+    {
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = KvArena.offset(record);
+        return compare(key, keyOffset, keyLength, chunk, offset + KEY_OFFSET, keyLength(chunk, offset));
     }
 
     /**

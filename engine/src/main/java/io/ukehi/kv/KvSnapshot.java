@@ -32,7 +32,6 @@ final class KvSnapshot implements SnapshotTask
     private boolean hasBegun;
     private long frozenIndex;
     private long frozenLength;
-    private boolean isOpen;
 
     KvSnapshot(final KvStateMachine store)
     {
@@ -43,9 +42,8 @@ final class KvSnapshot implements SnapshotTask
     /** Freezes the state at an index. */
     void begin(final long index)
     {
-        Invariant.check(!isOpen, "one snapshot at a time", index);
+        Invariant.check(null == kept, "one snapshot at a time", index);
         kept = new KvTree(arena);
-        isOpen = true;
         hasBegun = false;
         positionLength = 0;
         frozenIndex = index;
@@ -61,15 +59,13 @@ final class KvSnapshot implements SnapshotTask
     /** Whether a record is frozen and not written yet, so that it must be kept. */
     boolean isNeeded(final long record)
     {
-        if (!isOpen)
-        {
-            return false;
-        }
-        final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return KvRecord.version(chunk, offset) <= frozenIndex && (!hasBegun || KvRecord.compare(
-            chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset),
-            position, 0, positionLength) > 0);
+        return null != kept && isFrozen(record) &&
+            (!hasBegun || KvRecord.compare(position, 0, positionLength, arena, record) < 0);
+    }
+
+    private boolean isFrozen(final long record)
+    {
+        return KvRecord.version(arena.chunk(record), KvArena.offset(record)) <= frozenIndex;
     }
 
     /** The kept records; null while no snapshot is written. */
@@ -95,7 +91,7 @@ final class KvSnapshot implements SnapshotTask
         while (KvArena.NULL != live || KvArena.NULL != old)
         {
             final int order = KvArena.NULL == live ? 1 : KvArena.NULL == old ? -1 : compare(live, old);
-            if (order < 0 && KvRecord.version(arena.chunk(live), KvArena.offset(live)) > frozenIndex)
+            if (order < 0 && !isFrozen(live))
             {
                 // The record is newer than the frozen state, and all frozen ones before it are written.
                 moveTo(live);
@@ -175,13 +171,9 @@ final class KvSnapshot implements SnapshotTask
 
     private int compare(final long a, final long b)
     {
-        final UnsafeBuffer chunkA = arena.chunk(a);
-        final UnsafeBuffer chunkB = arena.chunk(b);
-        final int offsetA = KvArena.offset(a);
-        final int offsetB = KvArena.offset(b);
-        return KvRecord.compare(
-            chunkA, offsetA + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunkA, offsetA),
-            chunkB, offsetB + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunkB, offsetB));
+        final UnsafeBuffer chunk = arena.chunk(a);
+        final int offset = KvArena.offset(a);
+        return KvRecord.compare(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset), arena, b);
     }
 
     private void moveTo(final long record)
@@ -196,9 +188,8 @@ final class KvSnapshot implements SnapshotTask
     @Override
     public void close()
     {
-        if (isOpen)
+        if (null != kept)
         {
-            isOpen = false;
             hasBegun = false;
             for (long record = seek(kept); KvArena.NULL != record; record = seek(kept))
             {
@@ -212,7 +203,6 @@ final class KvSnapshot implements SnapshotTask
     /** Forgets all kept records, because the arena was closed. */
     void forget()
     {
-        isOpen = false;
         kept = null;
     }
 }
