@@ -165,19 +165,8 @@ final class KvCommandDecoder
         }
         valueLength = buffer.getInt(offset + KvCodec.VALUE_LENGTH_OFFSET, LITTLE_ENDIAN);
         secondLength = buffer.getInt(offset + KvCodec.CAS_EXPECTED_LENGTH_OFFSET, LITTLE_ENDIAN);
-        if (valueLength < 0 || secondLength < 0 ||
+        if (valueLength < 0 || secondLength < 0 || !isExpectation(flags, secondLength) ||
             (long)KvCodec.CAS_KEY_OFFSET + keyLength + secondLength + valueLength != length)
-        {
-            return KvStatus.MALFORMED;
-        }
-        final boolean isExpectationWhole = switch (flags)
-        {
-            case KvCodec.EXPECT_ABSENT -> 0 == secondLength;
-            case KvCodec.EXPECT_VALUE -> true;
-            case KvCodec.EXPECT_VERSION -> Long.BYTES == secondLength;
-            default -> false;
-        };
-        if (!isExpectationWhole)
         {
             return KvStatus.MALFORMED;
         }
@@ -207,7 +196,19 @@ final class KvCommandDecoder
             KvStatus.TOO_LARGE : KvStatus.OK;
     }
 
-    private static boolean isTooLarge(final int keyLength, final int valueLength)
+    /** Whether a CAS or a condition names a known kind of expectation, and the expected bytes have its length. */
+    static boolean isExpectation(final int kind, final int expectedLength)
+    {
+        return switch (kind)
+        {
+            case KvCodec.EXPECT_ABSENT -> 0 == expectedLength;
+            case KvCodec.EXPECT_VALUE -> true;
+            case KvCodec.EXPECT_VERSION -> Long.BYTES == expectedLength;
+            default -> false;
+        };
+    }
+
+    static boolean isTooLarge(final int keyLength, final int valueLength)
     {
         return keyLength > KvCodec.MAX_KEY_LENGTH || valueLength > KvCodec.MAX_VALUE_LENGTH;
     }

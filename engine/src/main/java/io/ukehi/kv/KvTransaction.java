@@ -3,6 +3,7 @@ package io.ukehi.kv;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,11 +56,7 @@ public final class KvTransaction
     /** Condition: the key's value has this version, which an earlier reply has told. */
     public KvTransaction ifVersion(final byte[] key, final long version)
     {
-        final byte[] expected = new byte[Long.BYTES];
-        for (int i = 0; i < Long.BYTES; i++)
-        {
-            expected[i] = (byte)(version >>> 8 * i);
-        }
+        final byte[] expected = ByteBuffer.allocate(Long.BYTES).order(LITTLE_ENDIAN).putLong(version).array();
         return condition(KvCodec.EXPECT_VERSION, key, expected);
     }
 

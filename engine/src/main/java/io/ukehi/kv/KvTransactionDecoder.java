@@ -100,11 +100,11 @@ final class KvTransactionDecoder
             }
             read(isConditions);
             if (0 == keyLength || valueLength < 0 || (long)keyLength + valueLength > end - at - headLength ||
-                !(isConditions ? isCondition() : isOperation()))
+                !(isConditions ? KvCommandDecoder.isExpectation(kind, valueLength) : isOperation()))
             {
                 return KvStatus.MALFORMED;
             }
-            if (keyLength > KvCodec.MAX_KEY_LENGTH || valueLength > KvCodec.MAX_VALUE_LENGTH)
+            if (KvCommandDecoder.isTooLarge(keyLength, valueLength))
             {
                 return KvStatus.TOO_LARGE;
             }
@@ -128,17 +128,6 @@ final class KvTransactionDecoder
         ttlNs = isCondition ? 0 : buffer.getLong(at + TTL_OFFSET, LITTLE_ENDIAN);
         keyOffset = at + (isCondition ? CONDITION_HEAD_LENGTH : OPERATION_HEAD_LENGTH);
         valueOffset = keyOffset + keyLength;
-    }
-
-    private boolean isCondition()
-    {
-        return switch (kind)
-        {
-            case KvCodec.EXPECT_ABSENT -> 0 == valueLength;
-            case KvCodec.EXPECT_VALUE -> true;
-            case KvCodec.EXPECT_VERSION -> Long.BYTES == valueLength;
-            default -> false;
-        };
     }
 
     private boolean isOperation()
