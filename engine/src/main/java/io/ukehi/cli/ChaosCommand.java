@@ -269,9 +269,9 @@ final class ChaosCommand implements Callable<Integer>
             report(faults.doWork(nowNs));
             for (final ChaosClient client : clients)
             {
-                if (null != client.failure())
+                if (null != client.failure)
                 {
-                    throw new IllegalStateException("a client has failed: " + client.failure());
+                    throw new IllegalStateException("a client has failed: " + client.failure);
                 }
             }
             nowNs = System.nanoTime();
@@ -324,7 +324,7 @@ final class ChaosCommand implements Callable<Integer>
         throws IOException
     {
         final double seconds = (System.nanoTime() - beganNs) / 1e9;
-        clients.forEach(client -> history.addAll(client.rows()));
+        clients.forEach(client -> history.addAll(client.rows));
         System.out.printf("%n%d operations on %d keys in %.1f s:", history.size(), history.keyCount(), seconds);
         for (final ChaosFaults.Kind kind : kinds)
         {
@@ -356,10 +356,11 @@ final class ChaosCommand implements Callable<Integer>
         for (final Consistency consistency : new Consistency[]{
             Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER, Consistency.STALE})
         {
-            System.out.printf(" %d %s,", clients.stream().mapToLong(client -> client.readCount(consistency)).sum(),
+            System.out.printf(" %d %s,",
+                clients.stream().mapToLong(client -> client.readCounts[consistency.value()]).sum(),
                 consistency.name().toLowerCase(Locale.ROOT));
         }
-        System.out.printf(" %d through the log%n", clients.stream().mapToLong(ChaosClient::logReadCount).sum());
+        System.out.printf(" %d through the log%n", clients.stream().mapToLong(client -> client.logReadCount).sum());
         System.out.printf("at most %d writes to one key have an unknown outcome%n", history.mostUnknown());
     }
 

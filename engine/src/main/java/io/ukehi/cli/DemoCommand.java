@@ -208,7 +208,8 @@ final class DemoCommand implements Callable<Integer>
             idle.idle(load.doWork(nowNs, untilNs));
             nowNs = System.nanoTime();
         }
-        load.resetTimes();
+        load.recent.reset();
+        load.total.reset();
         lineNs = nowNs;
         while (!load.isDone(nowNs, untilNs) && nowNs - untilNs < DRAIN_NS)
         {
@@ -237,7 +238,7 @@ final class DemoCommand implements Callable<Integer>
         {
             restart();
         }
-        if (load.recent().getTotalCount() > 0)
+        if (load.recent.getTotalCount() > 0)
         {
             printLine(nowNs);
         }
@@ -261,7 +262,7 @@ final class DemoCommand implements Callable<Integer>
 
     private void printLine(final long nowNs)
     {
-        final Histogram recent = load.recent();
+        final Histogram recent = load.recent;
         System.out.printf("%5.0fs %10.0f %10s %10s %10s  %d%n",
             (nowNs - beganNs) / 1e9,
             recent.getTotalCount() * 1e9 / (nowNs - lineNs),
@@ -291,7 +292,7 @@ final class DemoCommand implements Callable<Integer>
         final long lost = writes.lostCount();
         final boolean isEqual = DemoVerifier.hasEqualDigests(status);
         System.out.printf("%d writes were due, %d acknowledged, %d unknown (%d of them are there)%n",
-            load.sentCount(), writes.acknowledgedCount(), writes.unknownCount(), writes.foundUnknownCount());
+            load.sentCount, writes.acknowledgedCount(), writes.unknownCount(), writes.foundUnknownCount);
         if (unsentCount > 0)
         {
             System.out.printf(
@@ -300,20 +301,20 @@ final class DemoCommand implements Callable<Integer>
         if (0 != killedId)
         {
             System.out.printf("no write was acknowledged for %d ms after the leader was killed%n",
-                TimeUnit.NANOSECONDS.toMillis(load.longestGapNs()));
+                TimeUnit.NANOSECONDS.toMillis(load.longestGapNs));
         }
         System.out.printf("%d acknowledged writes lost, %d wrong values, %d writes that nobody made, " +
-            "%d that the store refused%n", lost, writes.wrongCount(), writes.ghostCount(), load.badReplyCount());
+            "%d that the store refused%n", lost, writes.wrongCount, writes.ghostCount, load.badReplyCount);
         System.out.println(isEqual ?
             "the digests of all members are equal" : "THE MEMBERS DIFFER, or did not catch up in time");
-        final boolean isGood = 0 == lost && 0 == writes.wrongCount() && 0 == writes.ghostCount() &&
-            0 == load.badReplyCount() && isEqual && writes.acknowledgedCount() > 0;
+        final boolean isGood = 0 == lost && 0 == writes.wrongCount && 0 == writes.ghostCount &&
+            0 == load.badReplyCount && isEqual && writes.acknowledgedCount() > 0;
         if (output.isJson())
         {
             output.printObject("isGood", isGood, "acknowledged", writes.acknowledgedCount(), "unknown",
-                writes.unknownCount(), "lost", lost, "wrong", writes.wrongCount(), "isEqual", isEqual,
-                "p50Ns", load.total().getValueAtPercentile(50), "p99Ns", load.total().getValueAtPercentile(99),
-                "outageNs", 0 == killedId ? null : load.longestGapNs());
+                writes.unknownCount(), "lost", lost, "wrong", writes.wrongCount, "isEqual", isEqual,
+                "p50Ns", load.total.getValueAtPercentile(50), "p99Ns", load.total.getValueAtPercentile(99),
+                "outageNs", 0 == killedId ? null : load.longestGapNs);
         }
         return isGood ? 0 : 1;
     }
@@ -325,7 +326,7 @@ final class DemoCommand implements Callable<Integer>
         for (final double percentile : PERCENTILES)
         {
             System.out.printf("  %-7s %12s%n", 100 == percentile ? "max" : "p" + trim(percentile),
-                micros(load.total().getValueAtPercentile(percentile)));
+                micros(load.total.getValueAtPercentile(percentile)));
         }
         if (forceNs > 0)
         {

@@ -137,7 +137,7 @@ class ClusterProcessTest
                 verifier.readAll(load.writes());
                 assertTrue(load.writes().acknowledgedCount() > 500);
                 assertEquals(0, load.writes().lostCount());
-                assertEquals(0, load.writes().wrongCount());
+                assertEquals(0, load.writes().wrongCount);
                 final ClusterStatus status = verifier.awaitEqual();
                 assertTrue(DemoVerifier.hasEqualDigests(status), status.toString());
             }

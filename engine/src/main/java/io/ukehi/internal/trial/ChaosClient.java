@@ -32,12 +32,20 @@ public final class ChaosClient implements Runnable
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(2);
     private static final Consistency[] FRESH = {Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER};
 
+    /** Its operations. Other threads read them and the counts after its thread has ended. */
+    public final List<ChaosHistory.Row> rows = new ArrayList<>();
+    /** Reads answered, by the value of {@link Consistency}. */
+    public final long[] readCounts = new long[Consistency.values().length];
+    /** Reads answered that went through the log. */
+    public long logReadCount;
+    /** What ended it other than {@link #stop()}; null if nothing did. */
+    public volatile Throwable failure;
+
     private final int number;
     private final long originNs;
     private final Supplier<ClientContext> context;
     private final ChaosKeys keys;
     private final Random random;
-    private final List<ChaosHistory.Row> rows = new ArrayList<>();
     private final Map<Integer, Long> lastSeen = new HashMap<>();
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
@@ -45,12 +53,9 @@ public final class ChaosClient implements Runnable
     private final UnsafeBuffer value = new UnsafeBuffer(new byte[0]);
     private final UnsafeBuffer expected = new UnsafeBuffer(new byte[0]);
     private final KvReplyDecoder decoder = new KvReplyDecoder();
-    private final long[] readCounts = new long[Consistency.values().length];
-    private long logReadCount;
     private long lastValue;
     private UkehiClient client;
     private volatile boolean isStopping;
-    private volatile Throwable failure;
 
     /**
      * @param number   from 0.
@@ -77,30 +82,6 @@ public final class ChaosClient implements Runnable
     public void stop()
     {
         isStopping = true;
-    }
-
-    /** What ended it other than {@link #stop()}; null if nothing did. */
-    public Throwable failure()
-    {
-        return failure;
-    }
-
-    /** Its operations; call this after its thread has ended. */
-    public List<ChaosHistory.Row> rows()
-    {
-        return rows;
-    }
-
-    /** Reads answered, by the value of {@link Consistency}. */
-    public long readCount(final Consistency consistency)
-    {
-        return readCounts[consistency.value()];
-    }
-
-    /** Reads answered that went through the log. */
-    public long logReadCount()
-    {
-        return logReadCount;
     }
 
     @Override

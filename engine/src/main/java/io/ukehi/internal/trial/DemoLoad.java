@@ -25,6 +25,16 @@ public final class DemoLoad implements ReplyListener
     private static final int SLOTS = 1 << 20;
     private static final int BURST = 64;
 
+    /** Latencies of acknowledged writes. The caller resets them, the recent ones after each look. */
+    public final Histogram total = new Histogram(MAX_LATENCY_NS, 3);
+    public final Histogram recent = new Histogram(MAX_LATENCY_NS, 3);
+    /** Number of writes that were sent, which is also the number of the next one. */
+    public long sentCount;
+    /** Number of writes that the store refused. */
+    public long badReplyCount;
+    /** Longest time without an acknowledgement since {@link #watchGap}. */
+    public long longestGapNs;
+
     private final UkehiClient client;
     private final long intervalNs;
     private final int maxOutstanding;
@@ -36,14 +46,9 @@ public final class DemoLoad implements ReplyListener
     private final long[] numbers = new long[SLOTS];
     private final long[] dueNs = new long[SLOTS];
     private final DemoWrites writes;
-    private final Histogram total = new Histogram(MAX_LATENCY_NS, 3);
-    private final Histogram recent = new Histogram(MAX_LATENCY_NS, 3);
     private long beganNs;
-    private long nextNumber;
     private long outstanding;
-    private long badReplyCount;
     private long lastAckNs;
-    private long longestGapNs;
     private long gapSinceNs;
     private boolean hasEnded;
 
@@ -65,7 +70,7 @@ public final class DemoLoad implements ReplyListener
         this.client = client;
         this.intervalNs = intervalNs;
         writes = new DemoWrites(valueLength);
-        this.maxOutstanding = Math.min(maxOutstanding, writes.keyCount());
+        this.maxOutstanding = Math.min(maxOutstanding, writes.keyCount);
         this.valueLength = valueLength;
         this.value = new UnsafeBuffer(new byte[valueLength]);
         this.command = new UnsafeBuffer(new byte[KvCodec.putLength(KEY_LENGTH, valueLength)]);
@@ -81,9 +86,9 @@ public final class DemoLoad implements ReplyListener
     public int doWork(final long nowNs, final long untilNs)
     {
         int workCount = 0;
-        while (workCount < BURST && isDue(nowNs, untilNs) && send(nextNumber))
+        while (workCount < BURST && isDue(nowNs, untilNs) && send(sentCount))
         {
-            nextNumber++;
+            sentCount++;
             workCount++;
         }
         return workCount + client.poll(this);
@@ -91,7 +96,7 @@ public final class DemoLoad implements ReplyListener
 
     private boolean isDue(final long nowNs, final long untilNs)
     {
-        return !hasEnded && beganNs + nextNumber * intervalNs <= Math.min(nowNs, untilNs) &&
+        return !hasEnded && beganNs + sentCount * intervalNs <= Math.min(nowNs, untilNs) &&
             (0 != intervalNs || nowNs <= untilNs);
     }
 
@@ -101,7 +106,7 @@ public final class DemoLoad implements ReplyListener
         {
             return false;
         }
-        putKey(key, number % writes.keyCount());
+        putKey(key, number % writes.keyCount);
         putValue(value, number, valueLength);
         final int length = KvCodec.encodePut(command, 0, key, 0, KEY_LENGTH, value, 0, valueLength);
         final long correlationId = client.offer(command, 0, length);
@@ -206,11 +211,6 @@ public final class DemoLoad implements ReplyListener
         longestGapNs = 0;
     }
 
-    public long longestGapNs()
-    {
-        return longestGapNs;
-    }
-
     public boolean isDone(final long nowNs, final long untilNs)
     {
         return 0 == outstanding && nowNs > untilNs &&
@@ -226,7 +226,7 @@ public final class DemoLoad implements ReplyListener
     public long end(final long untilNs)
     {
         hasEnded = true;
-        return 0 == intervalNs ? 0 : Math.max(0, (untilNs - beganNs) / intervalNs + 1 - nextNumber);
+        return 0 == intervalNs ? 0 : Math.max(0, (untilNs - beganNs) / intervalNs + 1 - sentCount);
     }
 
     /** Whether a write has not ended. */
@@ -235,37 +235,8 @@ public final class DemoLoad implements ReplyListener
         return outstanding > 0;
     }
 
-    /** Latencies since the last time they were asked for; to be reset by the caller. */
-    public Histogram recent()
-    {
-        return recent;
-    }
-
-    public Histogram total()
-    {
-        return total;
-    }
-
     public DemoWrites writes()
     {
         return writes;
-    }
-
-    /** Forgets all measured latencies. */
-    public void resetTimes()
-    {
-        recent.reset();
-        total.reset();
-    }
-
-    /** Number of writes that the store refused. */
-    public long badReplyCount()
-    {
-        return badReplyCount;
-    }
-
-    public long sentCount()
-    {
-        return nextNumber;
     }
 }

@@ -14,15 +14,20 @@ public final class DemoWrites
     /** What the store needs for a key besides the value; a little more than that. */
     private static final int OVERHEAD = 100;
 
-    private final int keyCount;
+    /** Values that are not what was written under their key. */
+    public long wrongCount;
+    /** Values under keys to which no write was acknowledged or unknown. */
+    public long ghostCount;
+    /** Unknown writes that are there. */
+    public long foundUnknownCount;
+
+    /** Number of keys. No more writes may be under way, so that no two of them have the same key. */
+    final int keyCount;
     private final UnsafeBuffer expected;
     private final BitSet acknowledged = new BitSet();
     private final BitSet unknown = new BitSet();
     private final BitSet found = new BitSet();
     private long lostCount;
-    private long wrongCount;
-    private long ghostCount;
-    private long foundUnknownCount;
 
     DemoWrites(final int valueLength)
     {
@@ -33,12 +38,6 @@ public final class DemoWrites
     {
         this.keyCount = keyCount;
         expected = new UnsafeBuffer(new byte[valueLength]);
-    }
-
-    /** Number of keys. No more writes may be under way, so that no two of them have the same key. */
-    int keyCount()
-    {
-        return keyCount;
     }
 
     void onAcknowledged(final long number)
@@ -102,23 +101,5 @@ public final class DemoWrites
         acknowledged.stream().forEach(number -> written.set(number % keyCount));
         written.andNot(found);
         return lostCount + written.cardinality();
-    }
-
-    /** Values that are not what was written under their key. */
-    public long wrongCount()
-    {
-        return wrongCount;
-    }
-
-    /** Values under keys to which no write was acknowledged or unknown. */
-    public long ghostCount()
-    {
-        return ghostCount;
-    }
-
-    /** Unknown writes that are there. */
-    public long foundUnknownCount()
-    {
-        return foundUnknownCount;
     }
 }

@@ -25,9 +25,9 @@ class DemoWritesTest
     private void check(final int lost, final int wrong, final int ghosts, final int foundUnknown)
     {
         assertEquals(lost, writes.lostCount(), "lost");
-        assertEquals(wrong, writes.wrongCount(), "wrong");
-        assertEquals(ghosts, writes.ghostCount(), "written by nobody");
-        assertEquals(foundUnknown, writes.foundUnknownCount(), "unknown, but there");
+        assertEquals(wrong, writes.wrongCount, "wrong");
+        assertEquals(ghosts, writes.ghostCount, "written by nobody");
+        assertEquals(foundUnknown, writes.foundUnknownCount, "unknown, but there");
     }
 
     @Test
