@@ -30,7 +30,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +110,7 @@ final class ChaosCommand implements Callable<Integer>
     @Mixin
     private Output output;
 
+    private final Set<ChaosFaults.Kind> kinds = EnumSet.noneOf(ChaosFaults.Kind.class);
     private final List<ChaosClient> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final ChaosHistory history = new ChaosHistory();
@@ -126,12 +126,12 @@ final class ChaosCommand implements Callable<Integer>
                 "--nodes must be 1 to 7, --clients 1 to 64, --keys 1 or more, --duration 1s or more");
         }
         output.explain();
-        final Set<ChaosFaults.Kind> kinds = kinds();
+        readKinds();
         final boolean isEqual;
         try (ScratchDirectory scratch = ScratchDirectory.open(directory);
             DriverDirectory driverDirectory = DriverDirectory.create(
                 CommonContext.getAeronDirectoryName(), 3 * TrialCluster.DRIVER_LENGTH);
-            ChaosNetwork network = kinds.contains(ChaosFaults.Kind.PARTITION) ? openNetwork(kinds) : null;
+            ChaosNetwork network = kinds.contains(ChaosFaults.Kind.PARTITION) ? openNetwork() : null;
             MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
                 .aeronDirectoryName(driverDirectory.name())
                 .threadingMode(ThreadingMode.SHARED)
@@ -147,7 +147,7 @@ final class ChaosCommand implements Callable<Integer>
             {
                 scratch.keep();
             }
-            isEqual = run(cluster, network, kinds, driver.aeronDirectoryName(), durationNs);
+            isEqual = run(cluster, network, driver.aeronDirectoryName(), durationNs);
         }
         // The members have ended, so the checker has the whole machine.
         final LinearizabilityChecker.Verdict verdict = check();
@@ -161,9 +161,8 @@ final class ChaosCommand implements Callable<Integer>
         return isGood ? 0 : 1;
     }
 
-    private Set<ChaosFaults.Kind> kinds()
+    private void readKinds()
     {
-        final Set<ChaosFaults.Kind> kinds = EnumSet.noneOf(ChaosFaults.Kind.class);
         for (final String name : faultNames)
         {
             if (!"none".equals(name))
@@ -179,10 +178,9 @@ final class ChaosCommand implements Callable<Integer>
                 }
             }
         }
-        return kinds;
     }
 
-    private ChaosNetwork openNetwork(final Set<ChaosFaults.Kind> kinds)
+    private ChaosNetwork openNetwork()
     {
         try
         {
@@ -199,24 +197,17 @@ final class ChaosCommand implements Callable<Integer>
 
     /** Whether the members were equal at the end. */
     private boolean run(
-        final TrialCluster cluster,
-        final ChaosNetwork network,
-        final Set<ChaosFaults.Kind> kinds,
-        final String driverDirectory,
-        final long durationNs) throws IOException
+        final TrialCluster cluster, final ChaosNetwork network, final String driverDirectory, final long durationNs)
+        throws IOException
     {
         final long usedSeed = null == seed ? System.nanoTime() : seed;
         System.out.printf("%d members, a process each, %s; durability %s, leases %s; %d clients on %d keys; seed %d%n",
             nodes, null == network ? "on loopback" : "in network namespaces", durability,
             isWithoutLease ? "off" : "on", clientCount, keyCount, usedSeed);
-        for (int id = 1; id <= nodes; id++)
-        {
-            cluster.start(id);
-        }
+        cluster.startAll();
         try (UkehiClient observer = UkehiClient.connect(context(cluster, driverDirectory)))
         {
-            final ChaosFaults faults = new ChaosFaults(
-                cluster, network, kinds, nodes, observer::leaderId, new Random(usedSeed));
+            final ChaosFaults faults = new ChaosFaults(cluster, network, kinds, observer::leaderId, usedSeed);
             beganNs = System.nanoTime();
             startClients(cluster, driverDirectory, usedSeed);
             try
@@ -227,7 +218,10 @@ final class ChaosCommand implements Callable<Integer>
             {
                 stopClients();
             }
-            return report(faults, kinds, observer);
+            printOperations(faults);
+            final ClusterStatus status = new DemoVerifier(observer).awaitEqual();
+            StatusCommand.print(status);
+            return DemoCommand.printEquality(status);
         }
     }
 
@@ -320,8 +314,7 @@ final class ChaosCommand implements Callable<Integer>
         }
     }
 
-    private boolean report(final ChaosFaults faults, final Set<ChaosFaults.Kind> kinds, final UkehiClient observer)
-        throws IOException
+    private void printOperations(final ChaosFaults faults) throws IOException
     {
         final double seconds = (System.nanoTime() - beganNs) / 1e9;
         clients.forEach(client -> history.addAll(client.rows));
@@ -340,7 +333,6 @@ final class ChaosCommand implements Callable<Integer>
             }
             System.out.println("history without stale reads: " + historyFile);
         }
-        return awaitEqual(observer);
     }
 
     private void printCounts()
@@ -362,16 +354,6 @@ final class ChaosCommand implements Callable<Integer>
         }
         System.out.printf(" %d through the log%n", clients.stream().mapToLong(client -> client.logReadCount).sum());
         System.out.printf("at most %d writes to one key have an unknown outcome%n", history.mostUnknown());
-    }
-
-    private static boolean awaitEqual(final UkehiClient observer)
-    {
-        final ClusterStatus status = new DemoVerifier(observer).awaitEqual();
-        StatusCommand.print(status);
-        final boolean isEqual = DemoVerifier.hasEqualDigests(status);
-        System.out.println(isEqual ?
-            "the digests of all members are equal" : "THE MEMBERS DIFFER, or did not catch up in time");
-        return isEqual;
     }
 
     private LinearizabilityChecker.Verdict check()

@@ -163,10 +163,7 @@ final class DemoCommand implements Callable<Integer>
             SIZE, directory, durability);
         System.out.println("in a browser: " + cluster.page(1));
         final long startNs = System.nanoTime();
-        for (int id = 1; id <= SIZE; id++)
-        {
-            cluster.start(id);
-        }
+        cluster.startAll();
         try (UkehiClient connected = UkehiClient.connect(new ClientContext()
             .embeddedDriver(true)
             .useDriverInvoker(true)
@@ -290,7 +287,6 @@ final class DemoCommand implements Callable<Integer>
         System.out.println();
         printLatencies();
         final long lost = writes.lostCount();
-        final boolean isEqual = DemoVerifier.hasEqualDigests(status);
         System.out.printf("%d writes were due, %d acknowledged, %d unknown (%d of them are there)%n",
             load.sentCount, writes.acknowledgedCount(), writes.unknownCount(), writes.foundUnknownCount);
         if (unsentCount > 0)
@@ -305,8 +301,7 @@ final class DemoCommand implements Callable<Integer>
         }
         System.out.printf("%d acknowledged writes lost, %d wrong values, %d writes that nobody made, " +
             "%d that the store refused%n", lost, writes.wrongCount, writes.ghostCount, load.badReplyCount);
-        System.out.println(isEqual ?
-            "the digests of all members are equal" : "THE MEMBERS DIFFER, or did not catch up in time");
+        final boolean isEqual = printEquality(status);
         final boolean isGood = 0 == lost && 0 == writes.wrongCount && 0 == writes.ghostCount &&
             0 == load.badReplyCount && isEqual && writes.acknowledgedCount() > 0;
         if (output.isJson())
@@ -317,6 +312,15 @@ final class DemoCommand implements Callable<Integer>
                 "outageNs", 0 == killedId ? null : load.longestGapNs);
         }
         return isGood ? 0 : 1;
+    }
+
+    /** Prints and returns whether all members have the same state. */
+    static boolean printEquality(final ClusterStatus status)
+    {
+        final boolean isEqual = DemoVerifier.hasEqualDigests(status);
+        System.out.println(isEqual ?
+            "the digests of all members are equal" : "THE MEMBERS DIFFER, or did not catch up in time");
+        return isEqual;
     }
 
     private void printLatencies()

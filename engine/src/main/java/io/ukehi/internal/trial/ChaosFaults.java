@@ -25,7 +25,6 @@ public final class ChaosFaults
     private final TrialCluster cluster;
     private final ChaosNetwork network;
     private final Kind[] kinds;
-    private final int size;
     private final IntSupplier leaderId;
     private final Random random;
     private final int[] counts = new int[Kind.values().length];
@@ -37,16 +36,14 @@ public final class ChaosFaults
         final TrialCluster cluster,
         final ChaosNetwork network,
         final Set<Kind> kinds,
-        final int size,
         final IntSupplier leaderId,
-        final Random random)
+        final long seed)
     {
         this.cluster = cluster;
         this.network = network;
         this.kinds = kinds.toArray(Kind[]::new);
-        this.size = size;
         this.leaderId = leaderId;
-        this.random = random;
+        this.random = new Random(seed);
     }
 
     public int count(final Kind kind)
@@ -73,7 +70,7 @@ public final class ChaosFaults
         }
         current = kinds[random.nextInt(kinds.length)];
         final int leader = leaderId.getAsInt();
-        victim = leader > 0 && random.nextInt(3) > 0 ? leader : 1 + random.nextInt(size);
+        victim = leader > 0 && random.nextInt(3) > 0 ? leader : 1 + random.nextInt(cluster.size);
         nextNs = nowNs + strike() * MS;
         counts[current.ordinal()]++;
         return current.name().toLowerCase(Locale.ROOT) + " of member " + victim +
@@ -96,7 +93,7 @@ public final class ChaosFaults
 
             default:
                 final int direction = random.nextInt(3);
-                for (int id = 1; id <= size; id++)
+                for (int id = 1; id <= cluster.size; id++)
                 {
                     if (id != victim && direction != 1)
                     {

@@ -32,7 +32,7 @@ public final class TrialCluster implements AutoCloseable
     private static final int CLIENT_PORT = 9101;
     private static final int LINES_TOLD = 5;
 
-    private final int size;
+    final int size;
     private final Path directory;
     private final String driverDirectory;
     private final ChaosNetwork network;
@@ -108,6 +108,14 @@ public final class TrialCluster implements AutoCloseable
     public String aeronDirectory(final int id)
     {
         return driverDirectory + "-" + id;
+    }
+
+    public void startAll() throws IOException
+    {
+        for (int id = 1; id <= size; id++)
+        {
+            start(id);
+        }
     }
 
     public void start(final int id) throws IOException
