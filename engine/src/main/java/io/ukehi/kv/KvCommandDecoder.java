@@ -21,10 +21,16 @@ final class KvCommandDecoder
     /** PUT and CAS: the new value. */
     int valueOffset;
     int valueLength;
-    private int secondOffset;
-    private int secondLength;
+    /** CAS: the kind of expectation, and the expected value or version. */
+    int expectation;
+    int expectedOffset;
+    int expectedLength;
+    /** SCAN: its limits, the bound {@code to} and the prefix. */
     int limit;
     int byteLimit;
+    int toOffset;
+    int toLength;
+    int prefixOffset;
     int prefixLength;
     /** ACQUIRE and RENEW: 1 to {@link KvCodec#MAX_LEASE_NS}. */
     long leaseNs;
@@ -74,53 +80,16 @@ final class KvCommandDecoder
         };
     }
 
-    /** CAS: the kind of expectation. */
-    int expectation()
-    {
-        return flags;
-    }
-
     /** SCAN: whether it begins after the key {@code from}. */
     boolean isAfterFrom()
     {
         return 0 != (flags & KvCodec.SCAN_AFTER_FROM);
     }
 
-    /** CAS: the expected value or version. */
-    int expectedOffset()
-    {
-        return secondOffset;
-    }
-
-    int expectedLength()
-    {
-        return secondLength;
-    }
-
-    long expectedVersion()
-    {
-        return buffer.getLong(secondOffset, LITTLE_ENDIAN);
-    }
-
     /** RENEW and RELEASE: the token under which the lock was acquired. */
     long token()
     {
         return buffer.getLong(keyOffset - Long.BYTES, LITTLE_ENDIAN);
-    }
-
-    int toOffset()
-    {
-        return secondOffset;
-    }
-
-    int toLength()
-    {
-        return secondLength;
-    }
-
-    int prefixOffset()
-    {
-        return secondOffset + secondLength;
     }
 
     private int wrapPut(final int offset, final int length)
@@ -164,16 +133,17 @@ final class KvCommandDecoder
             return KvStatus.MALFORMED;
         }
         valueLength = buffer.getInt(offset + KvCodec.VALUE_LENGTH_OFFSET, LITTLE_ENDIAN);
-        secondLength = buffer.getInt(offset + KvCodec.CAS_EXPECTED_LENGTH_OFFSET, LITTLE_ENDIAN);
-        if (valueLength < 0 || secondLength < 0 || !isExpectation(flags, secondLength) ||
-            (long)KvCodec.CAS_KEY_OFFSET + keyLength + secondLength + valueLength != length)
+        expectedLength = buffer.getInt(offset + KvCodec.CAS_EXPECTED_LENGTH_OFFSET, LITTLE_ENDIAN);
+        if (valueLength < 0 || expectedLength < 0 || !isExpectation(flags, expectedLength) ||
+            (long)KvCodec.CAS_KEY_OFFSET + keyLength + expectedLength + valueLength != length)
         {
             return KvStatus.MALFORMED;
         }
         keyOffset = offset + KvCodec.CAS_KEY_OFFSET;
-        secondOffset = keyOffset + keyLength;
-        valueOffset = secondOffset + secondLength;
-        return isTooLarge(keyLength, Math.max(valueLength, secondLength)) ? KvStatus.TOO_LARGE : KvStatus.OK;
+        expectation = flags;
+        expectedOffset = keyOffset + keyLength;
+        valueOffset = expectedOffset + expectedLength;
+        return isTooLarge(keyLength, Math.max(valueLength, expectedLength)) ? KvStatus.TOO_LARGE : KvStatus.OK;
     }
 
     private int wrapScan(final int offset, final int length)
@@ -184,15 +154,16 @@ final class KvCommandDecoder
         }
         limit = buffer.getInt(offset + KvCodec.SCAN_LIMIT_OFFSET, LITTLE_ENDIAN);
         byteLimit = buffer.getInt(offset + KvCodec.SCAN_BYTE_LIMIT_OFFSET, LITTLE_ENDIAN);
-        secondLength = buffer.getShort(offset + KvCodec.SCAN_TO_LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
+        toLength = buffer.getShort(offset + KvCodec.SCAN_TO_LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
         prefixLength = buffer.getShort(offset + KvCodec.SCAN_PREFIX_LENGTH_OFFSET, LITTLE_ENDIAN) & 0xFFFF;
-        if (limit < 1 || byteLimit < 1 || KvCodec.scanLength(keyLength, secondLength, prefixLength) != length)
+        if (limit < 1 || byteLimit < 1 || KvCodec.scanLength(keyLength, toLength, prefixLength) != length)
         {
             return KvStatus.MALFORMED;
         }
         keyOffset = offset + KvCodec.SCAN_FROM_OFFSET;
-        secondOffset = keyOffset + keyLength;
-        return isTooLarge(Math.max(keyLength, Math.max(secondLength, prefixLength)), 0) ?
+        toOffset = keyOffset + keyLength;
+        prefixOffset = toOffset + toLength;
+        return isTooLarge(Math.max(keyLength, Math.max(toLength, prefixLength)), 0) ?
             KvStatus.TOO_LARGE : KvStatus.OK;
     }
 

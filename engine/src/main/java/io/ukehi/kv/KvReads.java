@@ -103,10 +103,10 @@ final class KvReads
     {
         final DirectBuffer buffer = command.buffer;
         final boolean isPrefixHigher = KvRecord.compare(
-            buffer, command.prefixOffset(), command.prefixLength,
+            buffer, command.prefixOffset, command.prefixLength,
             buffer, command.keyOffset, command.keyLength) > 0;
         return isPrefixHigher ?
-            tree.seek(buffer, command.prefixOffset(), command.prefixLength, false) :
+            tree.seek(buffer, command.prefixOffset, command.prefixLength, false) :
             tree.seek(buffer, command.keyOffset, command.keyLength, command.isAfterFrom());
     }
 
@@ -118,10 +118,10 @@ final class KvReads
         final int keyOffset = offset + KvRecord.KEY_OFFSET;
         final int keyLength = KvRecord.keyLength(chunk, offset);
         final int prefixLength = command.prefixLength;
-        final boolean isBelowTo = 0 == command.toLength() || KvRecord.compare(
-            chunk, keyOffset, keyLength, buffer, command.toOffset(), command.toLength()) < 0;
+        final boolean isBelowTo = 0 == command.toLength || KvRecord.compare(
+            chunk, keyOffset, keyLength, buffer, command.toOffset, command.toLength) < 0;
         return isBelowTo && keyLength >= prefixLength && 0 == KvRecord.compare(
-            chunk, keyOffset, prefixLength, buffer, command.prefixOffset(), prefixLength);
+            chunk, keyOffset, prefixLength, buffer, command.prefixOffset, prefixLength);
     }
 
     private int entryLength(final long record)

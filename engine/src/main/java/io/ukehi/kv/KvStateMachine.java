@@ -355,7 +355,7 @@ public final class KvStateMachine implements StateMachine
     private void onCas(final long index, final Reply reply)
     {
         final long record = locate();
-        if (isExpected(record, command.expectation(), command.expectedOffset(), command.expectedLength()))
+        if (isExpected(record, command.expectation, command.expectedOffset, command.expectedLength))
         {
             store(record, index, reply);
         }

@@ -99,14 +99,15 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         }
         peers = new AeronPeers(peersContext.aeron(aeron).listener(this), clock.nanoTime())
             .introducer(introducer).receiver(receiver);
+        gatewayConfig.sessionLimit = clientLimit;
+        gatewayConfig.roomToOpen = descriptors::take;
         try
         {
-            gateway = new ClientGateway(
-                aeron, gatewayConfig.sessionLimit(clientLimit).roomToOpen(descriptors::take), drops);
+            gateway = new ClientGateway(aeron, gatewayConfig, drops);
         }
         catch (final RuntimeException ex)
         {
-            throw new NetworkException("cannot listen for clients on " + gatewayConfig.ingressChannel()
+            throw new NetworkException("cannot listen for clients on " + gatewayConfig.ingressChannel
                 .replaceFirst(".*=", "") + ": " + ex.getMessage(), ex);
         }
     }

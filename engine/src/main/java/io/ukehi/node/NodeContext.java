@@ -1349,17 +1349,16 @@ public final class NodeContext
 
     ClientGatewayConfig gatewayConfig()
     {
-        return new ClientGatewayConfig()
-            .group(clusterId(), groupId())
-            .groupCount(groups())
-            .nodeId(memberId())
-            .ingressChannel(listen().clientChannel())
-            .ingressStreamId(GroupStreams.of(streamGroup(), ClientGatewayConfig.INGRESS_STREAM_ID))
-            .ipcIngress(ipcIngress())
-            .sessionTimeoutNs(sessionTimeoutNs())
-            .maxCommandLength(maxCommandLength())
-            .maxReplyLength(maxReplyLength())
-            .replyQueuesLength(NodeMemory.replyQueuesLength(this));
+        final ClientGatewayConfig config = new ClientGatewayConfig(clusterId(), groupId(), memberId());
+        config.groupCount = groups();
+        config.ingressChannel = listen().clientChannel();
+        config.ingressStreamId = GroupStreams.of(streamGroup(), ClientGatewayConfig.INGRESS_STREAM_ID);
+        config.isIpcIngress = ipcIngress();
+        config.sessionTimeoutNs = sessionTimeoutNs();
+        config.maxCommandLength = maxCommandLength();
+        config.maxReplyLength = maxReplyLength();
+        config.replyQueuesLength = NodeMemory.replyQueuesLength(this);
+        return config;
     }
 
     /** Sets the directory that the node really uses for its media driver. It may differ from the default. */

@@ -61,10 +61,9 @@ class ClientWithGatewayTest implements IdleStrategy
         {
             this.id = id;
             port = FreePorts.draw();
-            gateway = new ClientGateway(aeron, new ClientGatewayConfig()
-                .group(7, 3)
-                .nodeId(id)
-                .ingressChannel("aeron:udp?endpoint=localhost:" + port), drops);
+            final ClientGatewayConfig config = new ClientGatewayConfig(7, 3, id);
+            config.ingressChannel = "aeron:udp?endpoint=localhost:" + port;
+            gateway = new ClientGateway(aeron, config, drops);
         }
 
         int doWork()

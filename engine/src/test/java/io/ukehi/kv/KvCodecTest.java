@@ -92,18 +92,18 @@ class KvCodecTest
         final KvCommandDecoder decoder = new KvCommandDecoder();
         assertEquals(KvStatus.OK, decoder.wrap(kv.command, OFFSET, encode(2, OFFSET)));
         assertEquals(KvCodec.OP_CAS, decoder.op);
-        assertEquals(KvCodec.EXPECT_VALUE, decoder.expectation());
+        assertEquals(KvCodec.EXPECT_VALUE, decoder.expectation);
         assertEquals("the key", text(decoder.keyOffset, decoder.keyLength));
-        assertEquals("another", text(decoder.expectedOffset(), decoder.expectedLength()));
+        assertEquals("another", text(decoder.expectedOffset, decoder.expectedLength));
         assertEquals("a value", text(decoder.valueOffset, decoder.valueLength));
 
         assertEquals(KvStatus.OK, decoder.wrap(kv.command, OFFSET, encode(4, OFFSET)));
-        assertEquals(77, decoder.expectedVersion());
+        assertEquals(77, kv.command.getLong(decoder.expectedOffset, LITTLE_ENDIAN));
 
         assertEquals(KvStatus.OK, decoder.wrap(kv.command, OFFSET, encode(6, OFFSET)));
         assertEquals("the key", text(decoder.keyOffset, decoder.keyLength));
-        assertEquals("anoth", text(decoder.toOffset(), decoder.toLength()));
-        assertEquals("a v", text(decoder.prefixOffset(), decoder.prefixLength));
+        assertEquals("anoth", text(decoder.toOffset, decoder.toLength));
+        assertEquals("a v", text(decoder.prefixOffset, decoder.prefixLength));
         assertEquals(9, decoder.limit);
         assertEquals(999, decoder.byteLimit);
         assertTrue(decoder.isAfterFrom());

@@ -58,7 +58,7 @@ class HostileClientTest
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final int SESSION_LIMIT = 128;
-    private static final int HALF_OPEN_LIMIT = new ClientGatewayConfig().halfOpenLimit();
+    private static final int HALF_OPEN_LIMIT = new ClientGatewayConfig(0, 0, 1).halfOpenLimit;
     private static final int OWN_COMMANDS = 100;
     private static final long NAME = 666;
 

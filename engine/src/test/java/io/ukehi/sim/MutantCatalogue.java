@@ -148,7 +148,7 @@ final class MutantCatalogue
         add(63, "a new leader goes by its wall clock", "internal/consensus/ClusterClock",
             "isEntryNews = isFollowing && ", "isEntryNews = false && isFollowing && ");
         add(24, "a comparison is not made", "kv/KvStateMachine",
-            "if (isExpected(record, command.expectation(), command.expectedOffset(), command.expectedLength()))",
+            "if (isExpected(record, command.expectation, command.expectedOffset, command.expectedLength))",
             "if (true)");
         add(45, "an entry is applied twice", "internal/statemachine/AppliedState",
             "            stateMachine.onCommand(header, entry.buffer(), offset, length, reply);\n",

@@ -203,12 +203,12 @@ final class ClientConnections implements AutoCloseable
 
     private boolean canBeHalfOpen()
     {
-        return halfOpen < config.halfOpenLimit() || null != overdueHalfOpen();
+        return halfOpen < config.halfOpenLimit || null != overdueHalfOpen();
     }
 
     private void makePlace()
     {
-        if (all.size() >= config.sessionLimit || halfOpen >= config.halfOpenLimit())
+        if (all.size() >= config.sessionLimit || halfOpen >= config.halfOpenLimit)
         {
             final ClientConnection overdue = overdueHalfOpen();
             Invariant.check(null != overdue, "who has no place is refused", all.size());

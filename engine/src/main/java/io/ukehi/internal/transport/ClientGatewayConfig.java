@@ -4,7 +4,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.BitUtil;
 
 /**
- * Settings of a {@link ClientGateway}. Fluent. Lengths are in bytes, times in nanoseconds. They arrive checked.
+ * Settings of a {@link ClientGateway}. Lengths are in bytes, times in nanoseconds. They arrive checked.
  */
 public final class ClientGatewayConfig
 {
@@ -22,146 +22,55 @@ public final class ClientGatewayConfig
 
     private static final int MIN_REPLY_QUEUE_LENGTH = 64 * 1024;
 
-    long clusterId;
-    int groupId;
-    int groupCount = 1;
-    int nodeId;
-    String ingressChannel;
-    int ingressStreamId = INGRESS_STREAM_ID;
-    boolean isIpcIngress = true;
-    int sessionLimit = 128;
-    long sessionTimeoutNs = 10_000_000_000L;
-    int maxCommandLength = 1024 * 1024;
-    int maxReplyLength = 1024 * 1024;
-    int replyQueueLength;
-    long replyQueuesLength = Long.MAX_VALUE;
-    int statusChannelLimit = 8;
-    private int halfOpenLimit = 16;
-    BooleanSupplier roomToOpen = () -> true;
-
     /** Identity of the cluster, and the Raft group within it. */
-    public ClientGatewayConfig group(final long cluster, final int group)
-    {
-        clusterId = cluster;
-        groupId = group;
-        return this;
-    }
-
-    /** Groups in each member. Clients need the number to find the group of a key. */
-    public ClientGatewayConfig groupCount(final int count)
-    {
-        groupCount = count;
-        return this;
-    }
-
+    public final long clusterId;
+    public final int groupId;
     /** Own member id, 1 or greater. */
-    public ClientGatewayConfig nodeId(final int id)
-    {
-        nodeId = id;
-        return this;
-    }
+    public final int nodeId;
+    /** Groups in each member. Clients need the number to find the group of a key. */
+    public int groupCount = 1;
 
     /** Channel for clients on other machines, as in {@code aeron:udp?endpoint=host:port}; null for no such clients. */
-    public ClientGatewayConfig ingressChannel(final String channel)
-    {
-        ingressChannel = channel;
-        return this;
-    }
-
-    public String ingressChannel()
-    {
-        return ingressChannel;
-    }
-
+    public String ingressChannel;
     /** Stream of the UDP ingress; that of the IPC ingress is this and the node's id. */
-    public ClientGatewayConfig ingressStreamId(final int streamId)
-    {
-        ingressStreamId = streamId;
-        return this;
-    }
-
+    public int ingressStreamId = INGRESS_STREAM_ID;
     /** Whether clients on the same media driver may connect over IPC. */
-    public ClientGatewayConfig ipcIngress(final boolean isOpen)
-    {
-        isIpcIngress = isOpen;
-        return this;
-    }
+    public boolean isIpcIngress = true;
 
     /** Most clients at a time. */
-    public ClientGatewayConfig sessionLimit(final int limit)
-    {
-        sessionLimit = limit;
-        return this;
-    }
-
+    public int sessionLimit = 128;
     /** A client that is silent for this long, and up to an eighth longer, is no longer connected. */
-    public ClientGatewayConfig sessionTimeoutNs(final long timeoutNs)
-    {
-        sessionTimeoutNs = timeoutNs;
-        return this;
-    }
-
-    /** Longest command: the user's bytes without the record's header. */
-    public ClientGatewayConfig maxCommandLength(final int length)
-    {
-        maxCommandLength = length;
-        return this;
-    }
-
-    /**
-     * Longest reply of the state machine. Each publication to a client has up to three terms of eight times that
-     * length, rounded up to a power of two. With 1 MiB that is up to 48 MiB for each client, with 64 KiB up to 3 MiB.
-     */
-    public ClientGatewayConfig maxReplyLength(final int length)
-    {
-        maxReplyLength = length;
-        return this;
-    }
-
-    /**
-     * Most memory for unread replies of one client; at least one longest reply. 0, the default, means 64 KiB or one
-     * longest reply, if that is more.
-     */
-    public ClientGatewayConfig replyQueueLength(final int length)
-    {
-        replyQueueLength = length;
-        return this;
-    }
-
-    /** Most memory for unread replies of all clients together; at least that of four. */
-    public ClientGatewayConfig replyQueuesLength(final long length)
-    {
-        replyQueuesLength = length;
-        return this;
-    }
-
+    public long sessionTimeoutNs = 10_000_000_000L;
     /** Greatest number of publications to clients without a connection. */
-    public ClientGatewayConfig statusChannelLimit(final int limit)
-    {
-        statusChannelLimit = limit;
-        return this;
-    }
-
+    public int statusChannelLimit = 8;
     /**
      * Greatest number of clients that have sent only Connect. A client sends more as soon as it gets an answer. So
      * these places are enough for many at once, and few enough that a flood of Connects costs the others little.
      */
-    public ClientGatewayConfig halfOpenLimit(final int limit)
-    {
-        halfOpenLimit = limit;
-        return this;
-    }
+    public int halfOpenLimit = 16;
+    /** Tells before each new publication to a client whether the process has room for it. */
+    public BooleanSupplier roomToOpen = () -> true;
 
-    public int halfOpenLimit()
-    {
-        return halfOpenLimit;
-    }
+    /** Longest command: the user's bytes without the record's header. */
+    public int maxCommandLength = 1024 * 1024;
+    /**
+     * Longest reply of the state machine. Each publication to a client has up to three terms of eight times that
+     * length, rounded up to a power of two. With 1 MiB that is up to 48 MiB for each client, with 64 KiB up to 3 MiB.
+     */
+    public int maxReplyLength = 1024 * 1024;
+    /**
+     * Most memory for unread replies of one client; at least one longest reply. 0 means 64 KiB or one longest reply,
+     * if that is more.
+     */
+    public int replyQueueLength;
+    /** Most memory for unread replies of all clients together; at least that of four. */
+    public long replyQueuesLength = Long.MAX_VALUE;
 
-    /** Tells before each new publication to a client whether the process has room for it. By default it has. */
-    public ClientGatewayConfig roomToOpen(final BooleanSupplier room)
+    public ClientGatewayConfig(final long clusterId, final int groupId, final int nodeId)
     {
-        roomToOpen = room;
-        return this;
+        this.clusterId = clusterId;
+        this.groupId = groupId;
+        this.nodeId = nodeId;
     }
 
     /** Term length of the publications to clients. */

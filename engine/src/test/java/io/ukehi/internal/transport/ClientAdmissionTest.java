@@ -89,7 +89,9 @@ class ClientAdmissionTest extends GatewayTest
     void shouldTellItsStatusToMoreThanItHasPublicationsFor()
     {
         harness.close();
-        harness = new ClientGatewayHarness(driver, ClientGatewayHarness.config().statusChannelLimit(2));
+        final ClientGatewayConfig config = ClientGatewayHarness.config();
+        config.statusChannelLimit = 2;
+        harness = new ClientGatewayHarness(driver, config);
         for (int id = 1; id <= 5; id++)
         {
             final ClientProbe probe = harness.probe(id, true);
@@ -132,7 +134,9 @@ class ClientAdmissionTest extends GatewayTest
     {
         final boolean[] isRoom = {true};
         harness.close();
-        harness = new ClientGatewayHarness(driver, ClientGatewayHarness.config().roomToOpen(() -> isRoom[0]));
+        final ClientGatewayConfig config = ClientGatewayHarness.config();
+        config.roomToOpen = () -> isRoom[0];
+        harness = new ClientGatewayHarness(driver, config);
         final ClientProbe known = harness.connected(5, true);
         isRoom[0] = false;
         final ClientProbe late = harness.probe(6, true);
@@ -210,7 +214,10 @@ class ClientAdmissionTest extends GatewayTest
     void shouldHaveFewPlacesForThoseThatOnlyConnect()
     {
         harness.close();
-        harness = new ClientGatewayHarness(driver, ClientGatewayHarness.config().sessionLimit(5).halfOpenLimit(2));
+        final ClientGatewayConfig config = ClientGatewayHarness.config();
+        config.sessionLimit = 5;
+        config.halfOpenLimit = 2;
+        harness = new ClientGatewayHarness(driver, config);
         final ClientProbe known = harness.connected(5, true);
         known.keepAlive();
         shouldHear(known, "keep alive");

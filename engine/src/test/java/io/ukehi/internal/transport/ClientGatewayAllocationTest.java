@@ -56,9 +56,10 @@ class ClientGatewayAllocationTest
     void shouldAllocateNothingForCommandsAndReplies()
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+        final ClientGatewayConfig config = ClientGatewayHarness.config();
+        config.replyQueueLength = 1024 * 1024;
         try (MediaDriver driver = ClientGatewayHarness.launchDriver();
-            ClientGatewayHarness harness = new ClientGatewayHarness(
-                driver, ClientGatewayHarness.config().replyQueueLength(1024 * 1024)))
+            ClientGatewayHarness harness = new ClientGatewayHarness(driver, config))
         {
             final ClientProbe probe = harness.connected(5, true);
             final Echo echo = new Echo();

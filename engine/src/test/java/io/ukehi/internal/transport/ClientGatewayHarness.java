@@ -127,19 +127,19 @@ final class ClientGatewayHarness implements AutoCloseable
         lastStreamId += STREAMS_PER_HARNESS;
         ingressStreamId = lastStreamId;
         nextStreamId = ingressStreamId + ClientResponseChannel.RESERVED_IPC_STREAMS;
-        gateway = new ClientGateway(
-            nodeAeron, config.ingressChannel(ingressChannel).ingressStreamId(ingressStreamId), drops);
+        config.ingressChannel = ingressChannel;
+        config.ingressStreamId = ingressStreamId;
+        gateway = new ClientGateway(nodeAeron, config, drops);
     }
 
     static ClientGatewayConfig config()
     {
-        return new ClientGatewayConfig()
-            .group(CLUSTER_ID, GROUP_ID)
-            .nodeId(NODE_ID)
-            .sessionLimit(3)
-            .sessionTimeoutNs(SESSION_TIMEOUT_NS)
-            .maxCommandLength(MAX_COMMAND_LENGTH)
-            .maxReplyLength(20_000);
+        final ClientGatewayConfig config = new ClientGatewayConfig(CLUSTER_ID, GROUP_ID, NODE_ID);
+        config.sessionLimit = 3;
+        config.sessionTimeoutNs = SESSION_TIMEOUT_NS;
+        config.maxCommandLength = MAX_COMMAND_LENGTH;
+        config.maxReplyLength = 20_000;
+        return config;
     }
 
     private static Aeron connect(final MediaDriver driver)

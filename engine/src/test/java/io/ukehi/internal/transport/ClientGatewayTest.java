@@ -273,7 +273,9 @@ class ClientGatewayTest extends GatewayTest
     void shouldLetNoReplyOvertakeThoseThatWait()
     {
         harness.close();
-        harness = new ClientGatewayHarness(driver, ClientGatewayHarness.config().replyQueueLength(1024 * 1024));
+        final ClientGatewayConfig config = ClientGatewayHarness.config();
+        config.replyQueueLength = 1024 * 1024;
+        harness = new ClientGatewayHarness(driver, config);
         final ClientProbe probe = harness.connected(5, true);
         int count = 0;
         // The window opens between two replies, but nothing has been sent from the queue yet.
