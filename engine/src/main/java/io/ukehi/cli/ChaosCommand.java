@@ -165,7 +165,7 @@ final class ChaosCommand implements Callable<Integer>
     {
         for (final String name : faultNames)
         {
-            if (!"none".equals(name))
+            if (!"none".equalsIgnoreCase(name.strip()))
             {
                 try
                 {

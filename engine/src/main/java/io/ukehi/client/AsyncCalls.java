@@ -102,6 +102,7 @@ final class AsyncCalls
     private final List<Query> active = new ArrayList<>();
     /** The active queries with a try under way, by its id. */
     private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
+    private long committedNs;
 
     AsyncCalls(final ClientCore core, final ClientContext ctx, final Ends ends)
     {
@@ -109,6 +110,7 @@ final class AsyncCalls
         this.ctx = ctx;
         this.ends = ends;
         clock = ctx.nanoClock();
+        committedNs = clock.nanoTime();
     }
 
     static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
@@ -131,8 +133,9 @@ final class AsyncCalls
 
     int doWork()
     {
-        final long nowNs = clock.nanoTime();
         int workCount = takeIncoming();
+        // After the calls were made: with an unlimited timeout, an earlier time would overflow against a deadline.
+        final long nowNs = clock.nanoTime();
         for (; !unsent.isEmpty() && offer(unsent.peek(), nowNs); workCount++)
         {
             unsent.remove();
@@ -210,7 +213,9 @@ final class AsyncCalls
         {
             return end(command, null, new TwoClustersException(core.clusters.split()));
         }
-        return nowNs - command.deadlineNs >= 0 && end(command, null, Explanations.notTaken(core, ctx));
+        // While the cluster commits the commands before this one, it is only busy.
+        final boolean isStalled = nowNs - committedNs >= ctx.messageTimeoutNs();
+        return nowNs - command.deadlineNs >= 0 && isStalled && end(command, null, Explanations.notTaken(core, ctx));
     }
 
     private void onReply(
@@ -225,6 +230,7 @@ final class AsyncCalls
     {
         final Command command = sent.get(correlationId);
         command.isCommitted = Outcome.COMMITTED == outcome;
+        committedNs = command.isCommitted ? clock.nanoTime() : committedNs;
         final CommandReply reply = new CommandReply(index, token, copy(buffer, offset, length));
         final Throwable failure = command.isCommitted ?
             null : Explanations.unknown(core, ctx, correlationId, clock.nanoTime() - command.sentNs);

@@ -27,7 +27,8 @@ import org.agrona.ErrorHandler;
  * waits for room, up to the message timeout. A call from a callback never waits: it may use as much room again, and
  * fails beyond that.
  * <p>
- * <b>Callbacks</b> run one after another on a second thread, unless they are asynchronous. If one blocks for a second,
+ * <b>Callbacks</b> must be thread-safe: they run on a second thread of the client, or on a thread that attaches one to
+ * a completed future or waits for it. If one blocks for a second,
  * the client reports its stack to {@link ClientContext#errorHandler()}, and goes on with the others on a new thread.
  * <p>
  * <b>Every future ends.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied. After
@@ -88,8 +89,8 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Sends a command, which is copied. The client waits for a leader for up to the message timeout, and for the reply
-     * for as long again.
+     * Sends a command, which is copied. It fails unsent only if the cluster has committed nothing for a message
+     * timeout. The client waits for the reply for as long again.
      *
      * @return completes when the command is applied, or fails with what {@link UkehiClient#request} throws.
      */
@@ -261,8 +262,9 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Takes no more calls, waits up to 5 s for those under way, fails the rest, and frees the client's resources. All
-     * futures have ended when this returns, unless a callback calls it or the thread is interrupted. Idempotent.
+     * Takes no more calls, waits up to 5 s for those under way, fails the rest, and frees the client's resources. It
+     * waits up to 2 s more for callbacks. All futures have ended when this returns, unless callbacks block or call it,
+     * or the thread is interrupted. Idempotent.
      */
     @Override
     public void close()

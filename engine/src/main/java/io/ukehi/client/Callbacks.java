@@ -1,5 +1,7 @@
 package io.ukehi.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -70,19 +72,38 @@ final class Callbacks
                 "futures for a second, at this place: give it an executor, as with thenApplyAsync");
             report.setStackTrace(worker.getStackTrace());
             startWorker();
-            errors.onError(report);
+            try
+            {
+                errors.onError(report);
+            }
+            catch (final RuntimeException ignore)
+            {
+                // A handler that throws must not end the client, and nobody else could be told.
+            }
         }
     }
 
-    /** Waits until all tasks have run or are blocked. Then the thread ends. */
+    /** Runs the remaining tasks, and ends the thread. After a second each gets a thread, so none blocks another. */
     void finish()
     {
         add(() -> isFinished = true);
-        while (!isFinished)
+        final long startNs = System.nanoTime();
+        while (!isFinished && System.nanoTime() - startNs < BLOCKED_NS)
         {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            watch();
         }
+        final List<Thread> threads = new ArrayList<>();
+        for (Runnable task = tasks.poll(); null != task; task = tasks.poll())
+        {
+            threads.add(Thread.startVirtualThread(task));
+        }
+        while (threads.stream().anyMatch(Thread::isAlive) && System.nanoTime() - startNs < 2 * BLOCKED_NS)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        isFinished = true;
+        // Wakes a worker that waits for a task.
+        tasks.add(() -> {});
     }
 
     private final class Worker extends Thread

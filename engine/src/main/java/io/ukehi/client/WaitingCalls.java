@@ -281,7 +281,7 @@ final class WaitingCalls
     {
         if (!result.isExpandable() && result.capacity() < resultLength)
         {
-            throw new UkehiClientException(
+            throw new ReplyTooLongException(
                 what + " of " + resultLength + " bytes does not fit the buffer of " + result.capacity());
         }
         return resultLength;

@@ -45,8 +45,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,7 @@ class AsyncClientTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     /** Commands wait for this in the state machine, so that a test can attach callbacks before they end. */
     private final Semaphore gate = new Semaphore(Integer.MAX_VALUE);
+    private volatile long commandNs;
     private TestCluster cluster;
     private AsyncClient client;
 
@@ -77,6 +80,7 @@ class AsyncClientTest
             final CommandHeader header, final DirectBuffer in, final int offset, final int length, final Reply reply)
         {
             gate.acquireUninterruptibly();
+            LockSupport.parkNanos(commandNs);
             counts[in.getByte(offset)]++;
             onQuery(0, in, offset, length, reply);
         }
@@ -195,6 +199,41 @@ class AsyncClientTest
         assertEquals(5, count(blocking.get().reply()));
         TestCluster.await(() -> !errors.isEmpty());
         assertTrue(Arrays.toString(errors.getFirst().getStackTrace()).contains("shouldGoOnWhenCallbacks"));
+    }
+
+    @Test
+    void shouldLetCommandsWaitBeyondTheTimeoutWhileTheClusterCommitsOthers() throws Exception
+    {
+        cluster = new TestCluster(directory, 1)
+            .settings(context -> context.stateMachine(new Counts()).sessionCommandLimit(2)).start();
+        cluster.awaitLeader();
+        client = AsyncClient.connect(new ClientContext().messageTimeoutNs(SECONDS.toNanos(2))
+            .endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1")));
+        commandNs = 10_000_000;
+        final List<CompletableFuture<CommandReply>> replies = new ArrayList<>();
+        for (int i = 0; i < 260; i++)
+        {
+            replies.add(client.submit(FIRST));
+        }
+        assertEquals(260, count(replies.getLast().get().reply()));
+    }
+
+    @Test
+    void shouldCloseWhileManyCallbacksWaitForTheClosingThread() throws Exception
+    {
+        client = AsyncClient.connect(start(1).errorHandler(LangUtil::rethrowUnchecked));
+        final Semaphore closed = new Semaphore(0);
+        final List<CompletableFuture<CommandReply>> replies = new ArrayList<>();
+        gate.drainPermits();
+        for (int i = 0; i < 100; i++)
+        {
+            replies.add(client.submit(FIRST));
+            replies.getLast().thenRun(closed::acquireUninterruptibly);
+        }
+        gate.release(100);
+        client.close();
+        assertTrue(replies.stream().allMatch(reply -> reply.isDone() && !reply.isCompletedExceptionally()));
+        closed.release(100);
     }
 
     @Test
