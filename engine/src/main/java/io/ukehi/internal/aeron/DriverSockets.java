@@ -1,12 +1,16 @@
 package io.ukehi.internal.aeron;
 
+import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
+import io.aeron.driver.CongestionControlSupplier;
+import io.aeron.driver.DefaultCongestionControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.Sleeper;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.function.IntConsumer;
 import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
@@ -25,6 +29,8 @@ public final class DriverSockets
 
     /** Only the thread of an invoked driver changes this. For a driver with its own threads it stays true. */
     boolean isReading = true;
+    /** The streams that come from afar, by {@link #keyOf}. */
+    final Long2ObjectHashMap<StreamWindow> farStreams = new Long2ObjectHashMap<>();
     private final Sleeper sleeper;
     private final Repetitions heartbeats = new Repetitions();
     private final Repetitions statusMessages = new Repetitions();
@@ -78,6 +84,40 @@ public final class DriverSockets
             context.unicastFeedbackDelayGenerator(lossTimer);
         }
         return context;
+    }
+
+    /**
+     * Gives each stream a {@link StreamWindow}, unless Aeron's own properties or its channel say what its window is.
+     * Only for a driver that runs on one thread.
+     *
+     * @return the same context.
+     */
+    MediaDriver.Context followRoundTrips(final MediaDriver.Context context)
+    {
+        if (null != System.getProperty(Configuration.INITIAL_WINDOW_LENGTH_PROP_NAME) ||
+            null != System.getProperty(Configuration.CONGESTION_CONTROL_STRATEGY_SUPPLIER_PROP_NAME))
+        {
+            return context;
+        }
+        final CongestionControlSupplier aerons = new DefaultCongestionControlSupplier();
+        return context.congestControlSupplier(
+            (id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, ctx, counters) ->
+            channel.isMulticast() || 0 != channel.receiverWindowLength() ||
+            channel.channelUri().containsKey(CommonContext.CONGESTION_CONTROL_PARAM_NAME) ?
+            aerons.newInstance(
+                id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, ctx, counters) :
+            new StreamWindow(this, keyOf(sessionId, streamId), ctx.initialWindowLength(), termLength, mtuLength));
+    }
+
+    static long keyOf(final int sessionId, final int streamId)
+    {
+        return (long)sessionId << Integer.SIZE | streamId & 0xFFFF_FFFFL;
+    }
+
+    /** Null for a near stream. */
+    StreamWindow farStream(final int sessionId, final int streamId)
+    {
+        return farStreams.isEmpty() ? null : farStreams.get(keyOf(sessionId, streamId));
     }
 
     /** Takes the invoker of the driver, which was launched with threading mode {@code INVOKER}. Returns this. */

@@ -63,7 +63,7 @@ final class EmbeddedDriver implements AutoCloseable
         executor = new HelperIdle(() -> isClosing ? 0 : HelperIdle.LONG_SLEEP_NS, this::hasTasks, sockets::wake);
         try
         {
-            driver = MediaDriver.launch(threads.applyTo(sockets.applyTo(context))
+            driver = MediaDriver.launch(threads.applyTo(sockets.applyTo(sockets.followRoundTrips(context)))
                 .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
                 .asyncExecutorIdleStrategy(
                     isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS))

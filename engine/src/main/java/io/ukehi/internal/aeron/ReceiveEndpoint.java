@@ -1,5 +1,6 @@
 package io.ukehi.internal.aeron;
 
+import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
@@ -11,7 +12,9 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,6 +41,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private final AtomicCounter bytesReceived;
     private final UnsafeBuffer run = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+    private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
+    /** A user who sets Aeron's delay for requests has a network that reorders datagrams. */
+    private final boolean isAskingAtOnce = null == System.getProperty(Configuration.NAK_UNICAST_DELAY_PROP_NAME);
+    /** Length of the socket's buffer; 0 until a far stream needs it. */
+    private int bufferLength;
     /** Whether one read may return several datagrams. */
     private boolean isJoining;
 
@@ -136,11 +144,70 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         final int windowLength,
         final short flags)
     {
+        final StreamWindow far = sockets.farStream(sessionId, streamId);
+        if (null != far)
+        {
+            far.onSocket(controlAddresses, 0 == bufferLength ? extendBuffer() : bufferLength);
+        }
         final long position = (long)termId << Integer.SIZE | termOffset;
         if (!sockets.onStatusMessage(sessionId, streamId, position, windowLength, flags, clock.nanoTime()))
         {
             super.sendStatusMessage(
                 controlAddresses, sessionId, streamId, termId, termOffset, windowLength, flags);
+        }
+    }
+
+    /** The kernel gives as much as {@code net.core.rmem_max} allows. A length that the user has set stays. */
+    private int extendBuffer()
+    {
+        try
+        {
+            if (null == receiveDatagramChannel)
+            {
+                // The sockets of a subscription with several destinations are not this class's.
+                return 0;
+            }
+            if (null == System.getProperty(Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME) &&
+                0 == udpChannel().socketRcvbufLength())
+            {
+                receiveDatagramChannel.setOption(StandardSocketOptions.SO_RCVBUF, StreamWindow.MAX_LENGTH);
+            }
+            bufferLength = receiveDatagramChannel.getOption(StandardSocketOptions.SO_RCVBUF);
+        }
+        catch (final IOException ignore)
+        {
+            // Some systems refuse a length above their limit, and the buffer stays as it is.
+            bufferLength = socketRcvbufLength();
+        }
+        return bufferLength;
+    }
+
+    /** Receiver's thread. */
+    @Override
+    public void sendNakMessage(
+        final ImageConnection[] controlAddresses,
+        final int sessionId,
+        final int streamId,
+        final int termId,
+        final int termOffset,
+        final int length)
+    {
+        final StreamWindow far = sockets.farStream(sessionId, streamId);
+        if (null == far || far.mayAsk(termId, termOffset, length, clock.nanoTime()))
+        {
+            super.sendNakMessage(controlAddresses, sessionId, streamId, termId, termOffset, length);
+        }
+    }
+
+    /** Asks for what a far stream lacks before the data in {@link #header}. */
+    private void findGap(final int dataLength)
+    {
+        final StreamWindow far = sockets.farStream(header.sessionId(), header.streamId());
+        final int gapLength = null == far ? 0 : far.onData(header.termId(), header.termOffset(), dataLength);
+        if (gapLength > 0 && isAskingAtOnce && null != far.sender)
+        {
+            sendNakMessage(far.sender, header.sessionId(), header.streamId(), header.termId(),
+                header.termOffset() - gapLength, gapLength);
         }
     }
 
@@ -171,7 +238,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     }
 
     /**
-     * Takes one datagram, or several that were joined. Other frames than data come a few times a second at most.
+     * Takes one datagram, or several that were joined.
      *
      * @return the length of the heartbeats among them, from which nothing follows.
      */
@@ -201,6 +268,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
                     {
                         sockets.onStream(header.streamId());
                     }
+                    findGap(0 == header.frameLength() ? 0 : runLength);
                     super.onDataPacket(header, run, runLength, from, transportIndex);
                 }
                 case HeaderFlyweight.HDR_TYPE_SETUP ->
@@ -209,7 +277,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
                     super.onSetupMessage(new SetupFlyweight(run), run, runLength, from, transportIndex);
                 }
                 case HeaderFlyweight.HDR_TYPE_RTTM ->
-                    super.onRttMeasurement(new RttMeasurementFlyweight(run), run, runLength, from, transportIndex);
+                {
+                    measurement.wrap(run, 0, runLength);
+                    super.onRttMeasurement(measurement, run, runLength, from, transportIndex);
+                }
                 default ->
                 {
                     // No such frame is sent to a receiver.

@@ -33,7 +33,7 @@ final class Repetitions
     boolean isLeftOut(
         final int sessionId, final int streamId, final long position, final int state, final long nowNs)
     {
-        final long stream = (long)sessionId << Integer.SIZE | streamId & 0xFFFF_FFFFL;
+        final long stream = DriverSockets.keyOf(sessionId, streamId);
         Frame last = byStream.get(stream);
         if (null == last)
         {

@@ -23,6 +23,8 @@ final class Replicator
 {
     private static final long NONE = 0;
     private static final int MAX_LOSSES_IN_ROW = 3;
+    /** Messages to a peer that is so near follow one another at once. */
+    private static final long MIN_SPACING_NS = 100_000;
 
     private final RaftState state;
     final int peerId;
@@ -39,7 +41,7 @@ final class Replicator
     private boolean isForked;
     private long nextIndex;
     /** Where the present attempt began, or how far it has come. No entry below it is known to be missing. */
-    private long probeIndex;
+    long probeIndex;
     final SnapshotSender snapshot;
     /** The log no longer has the next entry for the peer. */
     private boolean isBehindLog;
@@ -58,6 +60,8 @@ final class Replicator
     private long inflightTail;
     private long inflightBytes;
     private long progressNs;
+    /** When the next message may follow one that is under way. */
+    private long spacedNs;
     private int lossesInRow;
     /** When the peer last answered something new in this term, by {@link ListeningClock}. */
     private long contactNs;
@@ -140,7 +144,16 @@ final class Replicator
     private boolean hasRoom()
     {
         return inflightTail - inflightHead < maxInflightMessages &&
-            inflightBytes < state.config.maxInflightBytes;
+            inflightBytes < state.config.maxInflightBytes && isSpaced();
+    }
+
+    /**
+     * Spreads the messages to a far peer over its round trip. Otherwise short ones would use up their limit at once,
+     * and the next entries would wait for a whole round trip.
+     */
+    private boolean isSpaced()
+    {
+        return inflightHead == inflightTail || state.nowNs() - spacedNs >= 0;
     }
 
     private int sendNext(final boolean isProbe)
@@ -168,6 +181,8 @@ final class Replicator
         {
             progressNs = state.nowNs();
         }
+        final long spacingNs = state.roundTrips.ofNs(peerId) / maxInflightMessages;
+        spacedNs = state.nowNs() + (spacingNs < MIN_SPACING_NS ? 0 : spacingNs);
         sequence++;
         final int slot = (int)inflightTail++ & inflightMask;
         inflightSequence[slot] = sequence;

@@ -10,14 +10,17 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Connects a node to its peers over Aeron UDP: a unicast channel with three streams to each peer, and one subscription
+ * Connects a node to its peers over Aeron UDP: a unicast channel with two streams to each peer, and one subscription
  * for each stream on the node's own endpoint.
  * <pre>
  *   node 1                                              node 2
  *    control (10)  ----  aeron:udp?endpoint=node2  ---&gt;  control (10)  polled first
  *    bulk    (11)  ----                            ---&gt;  bulk    (11)  polled next, with a limit of its own
- *    snapshot(12)  ----                            ---&gt;  snapshot(12)  polled last, likewise
+ *                                                         snapshot(12)  polled last, likewise
  * </pre>
+ * Snapshots share the stream of entries, whose long terms allow a long window. A peer that needs a snapshot gets no
+ * entries meanwhile. Only older versions send on the third stream.
+ * <p>
  * <b>Nothing here blocks.</b> {@link #doWork(long)} opens publications and subscriptions, and opens a lost one again,
  * at most once a second. Each peer has its own buffers and windows, so a slow, dead or wrongly addressed one does not
  * affect the others. Errors are passed to the {@link PeerLinkListener}, and never end the node.
@@ -196,8 +199,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
 
     private PeerStreams open(final PeerEndpoint peer)
     {
-        return new PeerStreams(
-            peer, outbound(peer, Lane.CONTROL), outbound(peer, Lane.BULK), outbound(peer, Lane.SNAPSHOT));
+        return new PeerStreams(peer, outbound(peer, Lane.CONTROL), outbound(peer, Lane.BULK));
     }
 
     /** Closes links that are no longer needed, and reports from which nodes messages are accepted. */
@@ -323,13 +325,6 @@ public final class AeronPeers implements PeerLink, AutoCloseable
             return 1;
         }
         return 0;
-    }
-
-    /** Whether all streams to a peer are connected, that of snapshots included. */
-    boolean isWhole(final int peerId)
-    {
-        final PeerStreams peer = find(peerId);
-        return null != peer && peer.isWhole();
     }
 
     /** Whether the streams for control messages and entries are connected to a peer; false for an unknown node. */

@@ -16,10 +16,10 @@ public final class AeronPeersContext
     /** Stream of votes, acknowledgements and heartbeats. */
     public static final int CONTROL_STREAM_ID = 10;
 
-    /** Stream of entries. */
+    /** Stream of entries and snapshots. */
     public static final int BULK_STREAM_ID = 11;
 
-    /** Stream of snapshots. */
+    /** Stream on which older versions send snapshots. */
     public static final int SNAPSHOT_STREAM_ID = 12;
 
     /** Control messages have about a hundred bytes, so this holds more than 2,000 of them. */
@@ -34,10 +34,7 @@ public final class AeronPeersContext
      */
     public static final int DEFAULT_BULK_TERM_LENGTH = 16 * 1024 * 1024;
 
-    /**
-     * Enough for messages of 128 KiB. A chunk of a snapshot has about 32 KiB. It is no longer than a peer's window
-     * needs.
-     */
+    /** Of older versions. */
     private static final int SNAPSHOT_TERM_LENGTH = 1024 * 1024;
 
     private static final int SNAPSHOT_ASSEMBLY_LENGTH = 40 * 1024;
@@ -118,7 +115,7 @@ public final class AeronPeersContext
     /** Greatest length of the streams to and from one peer in shared memory: three terms each. */
     public long lengthPerPeer()
     {
-        return 2L * 3 * ((long)CONTROL_TERM_LENGTH + bulkTermLength + SNAPSHOT_TERM_LENGTH);
+        return 3 * (2 * ((long)CONTROL_TERM_LENGTH + bulkTermLength) + SNAPSHOT_TERM_LENGTH);
     }
 
     int streamId(final PeerLink.Lane lane)
@@ -141,21 +138,11 @@ public final class AeronPeersContext
         };
     }
 
-    private int termLength(final PeerLink.Lane lane)
-    {
-        return switch (lane)
-        {
-            case CONTROL -> CONTROL_TERM_LENGTH;
-            case BULK -> bulkTermLength;
-            case SNAPSHOT -> SNAPSHOT_TERM_LENGTH;
-        };
-    }
-
     String publicationChannel(final PeerEndpoint peer, final PeerLink.Lane lane)
     {
         return uri(peer)
             .alias("ukehi-" + lane.name().toLowerCase(Locale.ROOT) + "-to-" + peer.memberId())
-            .termLength(termLength(lane))
+            .termLength(PeerLink.Lane.CONTROL == lane ? CONTROL_TERM_LENGTH : bulkTermLength)
             .build();
     }
 

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
  */
 public interface PeerLink
 {
-    /** Messages on different lanes never wait for each other. */
+    /** Control messages never wait for those of another lane. */
     enum Lane
     {
         /** Votes, acknowledgements, heartbeats: short messages that must not wait. */
@@ -17,7 +17,7 @@ public interface PeerLink
         /** Entries: a catch-up delays no control message. */
         BULK,
 
-        /** Snapshots: a transfer delays no entry. */
+        /** Snapshots, which may share the way of entries. */
         SNAPSHOT
     }
 

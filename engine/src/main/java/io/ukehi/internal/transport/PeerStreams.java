@@ -10,7 +10,6 @@ final class PeerStreams implements AutoCloseable
 {
     private final OutboundStream control;
     private final OutboundStream bulk;
-    private final OutboundStream snapshot;
     final PeerEndpoint endpoint;
     /** The known address of the member. */
     final String address;
@@ -24,17 +23,12 @@ final class PeerStreams implements AutoCloseable
     private boolean isIntroduced;
     private long introductionDueNs;
 
-    PeerStreams(
-        final PeerEndpoint endpoint,
-        final OutboundStream control,
-        final OutboundStream bulk,
-        final OutboundStream snapshot)
+    PeerStreams(final PeerEndpoint endpoint, final OutboundStream control, final OutboundStream bulk)
     {
         this.endpoint = endpoint;
         this.address = endpoint.address();
         this.control = control;
         this.bulk = bulk;
-        this.snapshot = snapshot;
     }
 
     int memberId()
@@ -60,18 +54,7 @@ final class PeerStreams implements AutoCloseable
         {
             return elsewhere.stream(lane);
         }
-        return switch (lane)
-        {
-            case CONTROL -> control;
-            case BULK -> bulk;
-            case SNAPSHOT -> snapshot;
-        };
-    }
-
-    /** Whether all streams are connected, that of snapshots too. */
-    boolean isWhole()
-    {
-        return isConnected() && snapshot.isConnected();
+        return PeerLink.Lane.CONTROL == lane ? control : bulk;
     }
 
     /** Whether the streams for control messages and entries are connected. */
@@ -114,8 +97,7 @@ final class PeerStreams implements AutoCloseable
     /** Opens and checks the streams. Returns work done. */
     int doWork(final long nowNs)
     {
-        return control.doWork(nowNs) + bulk.doWork(nowNs) + snapshot.doWork(nowNs) +
-            (null == elsewhere ? 0 : elsewhere.doWork(nowNs));
+        return control.doWork(nowNs) + bulk.doWork(nowNs) + (null == elsewhere ? 0 : elsewhere.doWork(nowNs));
     }
 
     /** Whether this node should introduce itself now: as soon as the peer listens, and then once in an interval. */
@@ -138,6 +120,6 @@ final class PeerStreams implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(control, bulk, snapshot, elsewhere);
+        CloseHelper.closeAll(control, bulk, elsewhere);
     }
 }

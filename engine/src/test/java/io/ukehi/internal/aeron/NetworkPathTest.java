@@ -71,7 +71,7 @@ class NetworkPathTest
         End(final boolean isOffloading)
         {
             final DriverSockets sockets = new DriverSockets(sleeper, isOffloading);
-            driver = MediaDriver.launch(sockets.applyTo(new MediaDriver.Context()
+            driver = MediaDriver.launch(sockets.applyTo(sockets.followRoundTrips(new MediaDriver.Context())
                 .aeronDirectoryName(CommonContext.generateRandomDirName()).nanoClock(() -> nowNs)
                 .threadingMode(ThreadingMode.INVOKER).asyncExecutorEnabled(false).errorHandler(errors::add)
                 .publicationTermBufferLength(TERM_LENGTH).dirDeleteOnShutdown(true)));
@@ -128,6 +128,10 @@ class NetworkPathTest
             receiver.run();
             assertEquals(List.of(), errors);
         }
+        // The answer to the first measurement of the round trip.
+        sender.run();
+        relay.forward();
+        receiver.run();
     }
 
     @AfterEach
@@ -236,6 +240,34 @@ class NetworkPathTest
         assertEquals(0, underWay.size());
         nowNs += MS;
         assertEquals(LONG_SLEEP_MS, receiver.run());
+    }
+
+    @Test
+    void shouldAskForAllGapsOfAFarStreamAtOnce() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        for (int i = 0; i < 20; i++)
+        {
+            assertTrue(offer(18_000));
+            sender.run();
+            final List<byte[]> delayed = relay.take();
+            nowNs += 100 * MS;
+            relay.deliver(delayed);
+            receiver.run();
+            relay.forward();
+            poll();
+        }
+        assertEquals(1, receiver.invoked.farStreams.size());
+        assertTrue(offer(7 * (MTU - 32)));
+        sender.run();
+        final List<byte[]> sent = relay.take().stream().filter(datagram -> MTU == datagram.length).toList();
+        relay.deliver(List.of(sent.get(0), sent.get(2), sent.get(4), sent.get(6)));
+        receiver.run();
+        relay.deliver(repeated());
+        receiver.run();
+        poll();
+        assertEquals(0, underWay.size());
     }
 
     @Test

@@ -214,7 +214,7 @@ class AeronPeersTest extends PeerLinkTest
         assertFalse(one.publisher.send(heartbeat(2, 1, 1, 1)));
         assertFalse(one.peers.isConnected(2));
         assertFalse(one.peers.isListening());
-        assertEquals(6, one.errors.size(), one.errors::toString);
+        assertEquals(5, one.errors.size(), one.errors::toString);
     }
 
     @Test
@@ -230,7 +230,7 @@ class AeronPeersTest extends PeerLinkTest
         {
             closePublication(one, id);
         }
-        assertTrue(PeerNode.await(10_000, () -> 3 == one.errors.size(), one, two), one.errors.toString());
+        assertTrue(PeerNode.await(10_000, () -> 2 == one.errors.size(), one, two), one.errors.toString());
         awaitConnected(one, two);
         expectAppend(one, two, new byte[1000]);
     }

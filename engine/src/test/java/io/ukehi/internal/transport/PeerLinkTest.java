@@ -44,7 +44,7 @@ abstract class PeerLinkTest
             System.arraycopy(others, 0, all, 1, others.length);
             final PeerNode other = others[i];
             assertTrue(PeerNode.await(CONNECT_TIMEOUT_MS, () ->
-                first.peers.isWhole(otherId) && other.peers.isWhole(1) &&
+                first.peers.isConnected(otherId) && other.peers.isConnected(1) &&
                 first.peers.isListening() && other.peers.isListening(), all));
         }
     }
