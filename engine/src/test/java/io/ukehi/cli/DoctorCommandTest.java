@@ -1,6 +1,7 @@
 package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.FreePorts;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ukehi doctor} on this machine, which has faults where a test makes them. */
 class DoctorCommandTest
 {
-    private final int[] ports = FreePorts.draw(2);
+    private final int[] ports = FreePorts.draw(4);
 
     @TempDir
     private Path directory;
@@ -62,6 +63,13 @@ class DoctorCommandTest
     }
 
     @Test
+    void shouldMeasureTheRoundTripToAMemberThatDoesNotRunYet() throws IOException
+    {
+        final String text = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);
+        assertTrue(text.matches("(?s).*round trip to member 2: [0-9.]+ ms.*socket buffers: .* KiB.*"), text);
+    }
+
+    @Test
     void shouldNameATakenPort() throws IOException
     {
         try (DatagramSocket other = new DatagramSocket(ports[0], InetAddress.getByName("localhost")))
@@ -79,6 +87,7 @@ class DoctorCommandTest
         assertTrue(foreign.contains("192.0.2.1 is 192.0.2.1, which is no address of this machine"), foreign);
         final String hidden = run(1, self() + ",2=192.0.2.1:9001:9101", directory);
         assertTrue(hidden.contains("where other machines cannot reach it"), hidden);
+        assertFalse(hidden.contains("round trip"), "nothing is sent while an address is wrong");
         final String unknown = run(1, self() + ",2=host.invalid:9001:9101", directory);
         assertTrue(unknown.contains("does not know host.invalid, the name of member 2"), unknown);
     }

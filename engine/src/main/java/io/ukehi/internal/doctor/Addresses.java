@@ -50,8 +50,14 @@ final class Addresses
             findings.add(Finding.problem(NAMES, name + " on this machine, where other machines cannot reach it: " +
                 "correct /etc/hosts, or set " + NodeContext.LISTEN_HOST_PROP_NAME + " to the machine's own address"));
         }
+        final boolean areNamesRight = findings.stream().noneMatch(finding -> NAMES.equals(finding.what()));
         findings.add(port(own, context.listenAddress().peerPort()));
         findings.add(port(own, context.listenAddress().clientPort()));
+        if (areNamesRight)
+        {
+            // A wrong name may be that of somebody else's machine.
+            Distances.check(context, findings);
+        }
     }
 
     private static InetAddress resolve(final String host)

@@ -16,9 +16,9 @@ import picocli.CommandLine.Option;
 /** {@code ukehi doctor --config FILE}: says what would keep a member from running well on this machine. */
 @Command(
     name = "doctor",
-    description = "Checks this machine for a member: settings, addresses, ports, disk, shared memory, limits and " +
-        "clock. Run it before the member's first start, as the member's user. Exit code 1 if the member would not " +
-        "start or could not be reached.",
+    description = "Checks this machine for a member: settings, addresses, ports, round trips, disk, shared memory, " +
+        "limits and clock. Run it before the member's first start, as the member's user. Exit code 1 if the member " +
+        "would not start or could not be reached.",
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer>
 {
