@@ -1,16 +1,22 @@
 package io.ukehi.cli;
 
 import io.ukehi.client.AdminAnswer;
+import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ClusterMember;
+import io.ukehi.client.MemberSnapshots;
+import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.offline.ReaddressCommand;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.internal.options.Output;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,7 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "members",
     description = "Prints the members that the leader knows. The subcommands change them while the cluster " +
-        "runs, and wait until the change is committed. Exit code 1 if it fails.",
+        "runs, and wait until the change is committed. They show how a new voter catches up. Exit code 1 if " +
+        "the change fails, or makes no progress within the timeout.",
     mixinStandardHelpOptions = true,
     subcommands = {
         MembersCommand.Add.class, MembersCommand.Remove.class, MembersCommand.Replace.class,
@@ -81,6 +88,80 @@ final class MembersCommand extends ClusterCommand
         }
     }
 
+    /**
+     * Repeats the request for a new voter for as long as that gets further. The leader goes on between the requests.
+     *
+     * @param request takes a timeout in nanoseconds.
+     */
+    private static AdminAnswer catchUp(
+        final UkehiClient client, final long timeoutNs, final int id, final LongFunction<AdminAnswer> request)
+    {
+        final Progress progress = new Progress(timeoutNs);
+        while (true)
+        {
+            try
+            {
+                return request.apply(Math.min(timeoutNs, Progress.INTERVAL_NS));
+            }
+            catch (final ClientTimeoutException ex)
+            {
+                final boolean hasLeader = look(client, id, progress);
+                if (progress.hasStalled())
+                {
+                    throw !hasLeader || progress.state().isEmpty() ? ex : new IllegalStateException(progress.state() +
+                        ", and gets no further. It may still become a voter: see \"ukehi members\" and its log");
+                }
+            }
+        }
+    }
+
+    /** Finds out how far a new voter is. Returns whether a leader has answered. */
+    private static boolean look(final UkehiClient client, final int id, final Progress progress)
+    {
+        try
+        {
+            for (final ClusterMember member : client.members(Progress.INTERVAL_NS))
+            {
+                if (id == member.id() && "learner".equals(member.state()) && "heard".equals(member.contact()))
+                {
+                    // The leader sees smaller steps than a status shows, and gives up a member that makes none.
+                    progress.onAlive();
+                    progress.onState("member " + id + " " + catchingUp(client, id));
+                }
+            }
+            return true;
+        }
+        catch (final ClientTimeoutException | IllegalArgumentException ignore)
+        {
+            // The leader is gone. The next request finds its successor.
+            return false;
+        }
+    }
+
+    private static String catchingUp(final UkehiClient client, final int id)
+    {
+        final MemberStatus leader = client.status(client.leaderId(), Progress.INTERVAL_NS);
+        if (MemberSnapshots.NONE != leader.snapshots().sentPercent())
+        {
+            return "has " + leader.snapshots().sentPercent() + " % of a snapshot";
+        }
+        try
+        {
+            return "has " + client.status(id, Progress.INTERVAL_NS).lastIndex() + " of " + leader.lastIndex() +
+                " entries";
+        }
+        catch (final ClientTimeoutException ignore)
+        {
+            return "catches up, and does not answer this client";
+        }
+    }
+
+    /** 0 for a malformed member, which the leader refuses. */
+    private static int idOf(final String member)
+    {
+        return NodeAddress.parse(member, new ArrayList<>()).stream().mapToInt(NodeAddress::id).findFirst().orElse(0);
+    }
+
     /** {@code ukehi members add MEMBER}. */
     @Command(
         name = "add",
@@ -103,8 +184,8 @@ final class MembersCommand extends ClusterCommand
 
         private AdminAnswer add(final UkehiClient client)
         {
-            final AdminAnswer answer = isLearner ?
-                client.addLearner(member, cluster.timeoutNs()) : client.addMember(member, cluster.timeoutNs());
+            final AdminAnswer answer = isLearner ? client.addLearner(member, cluster.timeoutNs()) :
+                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.addMember(member, ns));
             if (answer.isSuccess())
             {
                 System.err.println("A member whose settings name only itself, without ukehi.joining, could begin a " +
@@ -162,8 +243,8 @@ final class MembersCommand extends ClusterCommand
         @Override
         public Integer call()
         {
-            return change(cluster, output, member + " has replaced member " + id,
-                client -> client.replaceMember(id, member, cluster.timeoutNs()));
+            return change(cluster, output, member + " has replaced member " + id, client ->
+                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.replaceMember(id, member, ns)));
         }
     }
 
@@ -181,7 +262,7 @@ final class MembersCommand extends ClusterCommand
         public Integer call()
         {
             return change(cluster, output, "member " + id + " votes",
-                client -> client.promote(id, cluster.timeoutNs()));
+                client -> catchUp(client, cluster.timeoutNs(), id, ns -> client.promote(id, ns)));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.cli;
 
+import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.AdminCode;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "snapshot",
     description = "Makes members take a snapshot of their state, one after the other, and waits until each " +
-        "is durable. Exit code 1 if one is not within the timeout.",
+        "is durable. Exit code 1 if one makes no progress within the timeout.",
     mixinStandardHelpOptions = true)
 final class SnapshotCommand extends ClusterCommand
 {
@@ -25,7 +26,7 @@ final class SnapshotCommand extends ClusterCommand
     @Override
     public Integer call()
     {
-        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        try (UkehiClient client = UkehiClient.openForQueries(cluster.context()))
         {
             for (final int member : members)
             {
@@ -37,21 +38,23 @@ final class SnapshotCommand extends ClusterCommand
 
     private void take(final UkehiClient client, final int member)
     {
-        final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
         final long wantedIndex = client.status(member, cluster.timeoutNs()).appliedIndex();
         final AdminCode code = client.takeSnapshot(member, cluster.timeoutNs());
         if (AdminCode.STARTED != code)
         {
             throw new IllegalStateException("member " + member + " takes no snapshot: " + AdminRefusal.explain(code));
         }
+        final Progress progress = new Progress(cluster.timeoutNs());
         MemberStatus status = client.status(member, cluster.timeoutNs());
         while (status.snapshots().index() < wantedIndex)
         {
-            if (System.nanoTime() - deadlineNs > 0)
+            final long takenBytes = status.snapshots().takenBytes();
+            progress.onState("member " + member + (MemberSnapshots.NONE == takenBytes ?
+                " has not begun its snapshot" : " has written " + takenBytes / 1024 + " KiB of its snapshot"));
+            if (progress.hasStalled())
             {
-                throw new IllegalStateException(
-                    "member " + member + " has not finished its snapshot: its newest is at " +
-                    "index " + status.snapshots().index() + ", and it had applied " + wantedIndex);
+                throw new IllegalStateException(progress.state() + ", and gets no further: see its log. Its newest " +
+                    "snapshot is at index " + status.snapshots().index() + ", and it had applied " + wantedIndex);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
             status = client.status(member, cluster.timeoutNs());

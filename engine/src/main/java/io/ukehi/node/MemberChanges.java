@@ -105,6 +105,11 @@ final class MemberChanges
         }
     }
 
+    boolean isBusy()
+    {
+        return null != waiting || null != underWay;
+    }
+
     private boolean isBusyWithAnother(final Configuration target)
     {
         return (null != waiting && !waiting.equals(target)) || (null != underWay && !underWay.equals(target));
@@ -112,7 +117,7 @@ final class MemberChanges
 
     private void take(final Configuration target, final long nowNs, final NodeAdmin.Answer answer)
     {
-        if (null == waiting && null == underWay)
+        if (!isBusy())
         {
             final String loss = quorumLoss(target);
             if (null != loss)

@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.raft.Role;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -40,7 +41,10 @@ final class NodeAdmin
     private final MemberChanges changes;
     private final EventHistory events;
     private final NanoClock clock;
+    private final LearnerDelay learners = new LearnerDelay();
+    private long learnerDelayNs;
     private boolean isReplacedTold;
+    private String lastRequest;
 
     /** @param patienceNs how long a change of the members may wait for an earlier one. */
     public NodeAdmin(
@@ -70,10 +74,13 @@ final class NodeAdmin
      */
     public void ask(final AdminOperation operation, final int targetId, final String member, final Answer answer)
     {
-        if (AdminOperation.LIST_MEMBERS != operation)
+        final String request = ("operator's request: " + operation.name().toLowerCase(Locale.ROOT).replace('_', ' ') +
+            (targetId > 0 ? " " + targetId : "") + " " + member).strip();
+        // Clients repeat a request while they wait for its end.
+        if (AdminOperation.LIST_MEMBERS != operation && !(changes.isBusy() && request.equals(lastRequest)))
         {
-            events.add(EventLine.Level.INFO, ("operator's request: " + operation.name().toLowerCase(Locale.ROOT)
-                .replace('_', ' ') + (targetId > 0 ? " " + targetId : "") + " " + member).strip());
+            lastRequest = request;
+            events.add(EventLine.Level.INFO, request);
         }
         if (replica.isRecovering())
         {
@@ -109,7 +116,24 @@ final class NodeAdmin
     /** Work done. */
     public int doWork(final long nowNs)
     {
+        final long lastIndex = replica.log().lastIndex();
+        long learnedIndex = lastIndex;
+        if (Role.LEADER == raft.role())
+        {
+            for (final int id : raft.configuration().learners())
+            {
+                // A leader that has made itself a learner leads until that is committed.
+                learnedIndex = id == nodeId ? learnedIndex : Math.min(learnedIndex, raft.matchIndex(id));
+            }
+        }
+        learnerDelayNs = learners.update(learnedIndex, lastIndex, nowNs);
         return changes.doWork(nowNs) + links.doWork(raft, nowNs);
+    }
+
+    /** See {@link LearnerDelay}. 0 if this member does not lead. */
+    long learnerDelayMs()
+    {
+        return TimeUnit.NANOSECONDS.toMillis(learnerDelayNs);
     }
 
     public void onConfiguration(final Configuration configuration, final long index)

@@ -37,7 +37,7 @@ final class Reconfiguration
     private long[] roundEnd = {};
     private long[] roundBeganNs = {};
     private int[] rounds = {};
-    /** Acknowledged entries and bytes of snapshots of each new voter. Any change is progress. */
+    /** Accepted entries and bytes of snapshots of each new voter. Any change is progress. */
     private long[] gotten = {};
     private long[] progressNs = {};
     /** Time until which a majority of the target may be in doubt. */
@@ -174,7 +174,8 @@ final class Reconfiguration
         final Replicator replicator = replicators.of(newcomers[i]);
         Invariant.check(null != replicator, "a newcomer is a peer", newcomers[i]);
         final long match = replicator.matchIndex();
-        final long got = match + replicator.snapshot.sentBytes;
+        // A new member is in doubt, and acknowledges nothing before it has caught up.
+        final long got = match + replicator.probeIndex + replicator.snapshot.sentBytes;
         if (got != gotten[i])
         {
             gotten[i] = got;
