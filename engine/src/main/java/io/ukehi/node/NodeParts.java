@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -387,9 +388,12 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
         final CompletableFuture<AdminResult> begun =
             requests.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
-        final long deadlineNs = clock.nanoTime() + context.electionTimeoutMaxNs();
+        final long beganNs = clock.nanoTime();
+        // Only the duty cycle knows the round trips, and it may be stuck.
+        final AtomicLong patienceNs = new AtomicLong(context.electionTimeoutMaxNs());
+        agent.visit(replica -> patienceNs.set(replica.raft().longestTimeoutNs()));
         while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
-            clock.nanoTime() - deadlineNs < 0 && !(begun.isDone() && !begun.join().isSuccess()))
+            clock.nanoTime() - beganNs < patienceNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
         {
             LockSupport.parkNanos(CLOSE_PAUSE_NS);
         }
