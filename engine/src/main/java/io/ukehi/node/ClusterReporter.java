@@ -112,8 +112,9 @@ final class ClusterReporter implements ClusterListener
             (0 == ids.length ? "a leader" : members(ids)) + ", which may have entries that it has acknowledged and " +
             "lost. " + (timeoutNs > 0 ? "It trusts its data directory " +
             TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s after its start at the latest (ukehi.witness.timeout)" :
-            "Its data directory is new or a copy, or ukehi.witness.required is set. Start all members. If one is " +
-            "lost or stays doubtful itself, remove that setting and see \"ukehi recover-quorum\""));
+            "Its data directory is new, a copy or recovered with --voters, or ukehi.witness.required is set. Start " +
+            "all members. If one is lost or stays doubtful itself, remove that setting and see " +
+            "\"ukehi recover-quorum\""));
     }
 
     @Override

@@ -178,6 +178,7 @@ final class NodeStorage
         config.configurationIndex = snapshotIndex;
         config.logId = directory.logId();
         config.newIdentity = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        config.isRecovered = 0 != incarnation;
         config.randomSeed = ThreadLocalRandom.current().nextLong();
         config.incarnation = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         config.initialCommitIndex = Math.max(snapshotIndex, recoveredCommitIndex);

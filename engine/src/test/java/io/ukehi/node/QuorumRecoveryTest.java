@@ -139,8 +139,8 @@ class QuorumRecoveryTest
             }
             final QuorumRecovery.Result first = recover(2);
             final QuorumRecovery.Result second = recover(2);
-            assertArrayEquals(new int[]{2}, second.before().voters());
-            assertEquals(first.term() + 1, second.term());
+            assertEquals(first.index(), second.index());
+            assertEquals(first.term(), second.term());
             assertNotEquals(first.incarnation(), second.incarnation());
             final UkehiNode alone = cluster.start(2);
             TestCluster.await(() -> NodeRole.LEADER == alone.role());

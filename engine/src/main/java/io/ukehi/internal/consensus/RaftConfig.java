@@ -13,7 +13,7 @@ public final class RaftConfig
     /** Highest term that fits into a fencing token. */
     static final long MAX_TERM = FencingToken.MAX_PART;
     /** Most chunks of a snapshot that are sent without an answer. */
-    static final int SNAPSHOT_WINDOW = 64;
+    static final int SNAPSHOT_WINDOW = 128;
 
     /** Own member id, 1 or greater. */
     public final int nodeId;
@@ -35,6 +35,8 @@ public final class RaftConfig
     public long incarnation = 1;
     /** Identity of the cluster, drawn at random, should this node be its first leader; 0 for none. */
     public long newIdentity;
+    /** Whether the cluster goes on without a lost majority, so that older entries have another identity. */
+    public boolean isRecovered;
     /** Seed of the election timeouts: different on every node, or all of them stand for election together. */
     public long randomSeed;
 

@@ -340,7 +340,8 @@ final class RaftState
     private void learnIdentity()
     {
         final long committed = membership.committedIdentity();
-        if (committed != identity && 0 != committed)
+        // Before the recovery of a quorum the log has the old identity. No entry of the present term is so old.
+        if (committed != identity && 0 != committed && (!config.isRecovered || log.termAt(commitIndex) == term()))
         {
             memory.identity(committed);
             identity = committed;

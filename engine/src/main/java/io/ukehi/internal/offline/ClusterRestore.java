@@ -43,7 +43,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
      * Terms that are left out. The old cluster had elections after the backup, and its fencing tokens begin with their
      * terms. Those of the new cluster must be higher, so that a protected resource accepts them.
      */
-    private static final long SKIPPED_TERMS = 1 << 20;
+    static final long SKIPPED_TERMS = 1 << 20;
 
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;

@@ -2,11 +2,8 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.AddressOverrides;
-import io.ukehi.internal.segment.WalEntry;
-import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;
@@ -46,35 +43,15 @@ public final class MemberReaddressing
     public static MemberReaddressing prepare(
         final Path directory, final FileStorage storage, final IdentityFile.Identity owner, final String members)
     {
-        final SnapshotManifest snapshot = QuorumRecovery.newestOf(QuorumRecovery.snapshotsOf(directory, owner));
-        Configuration newest = QuorumRecovery.membersOf(snapshot);
-        boolean isLogKept = null == snapshot;
-        long lastIndex = 0;
-        try (WalReader reader = WalReader.open(storage))
-        {
-            while (reader.next())
-            {
-                final WalEntry entry = reader.entry();
-                isLogKept = isLogKept || 0 == lastIndex && entry.index() > snapshot.index() ||
-                    entry.index() == snapshot.index() && entry.term() == snapshot.term();
-                lastIndex = entry.index();
-                newest = EntryType.CONFIGURATION == entry.type() ?
-                    Configuration.decode(entry.payload(), 0, entry.payload().capacity()) : newest;
-            }
-        }
-        if (!isLogKept)
-        {
-            // The next start replaces the log by the snapshot.
-            newest = QuorumRecovery.membersOf(snapshot);
-            lastIndex = snapshot.index();
-        }
+        final LogEnd end = LogEnd.read(directory, storage, owner);
+        final Configuration newest = end.members();
         if (null == newest)
         {
             throw new StorageException("neither log nor snapshot names the members: the member takes them from " +
                 "ukehi.members, so correct them there");
         }
         return new MemberReaddressing(
-            storage, newest, AddressOverrides.of(newest, lastIndex, endpoints(newest, members)));
+            storage, newest, AddressOverrides.of(newest, end.index(), endpoints(newest, members)));
     }
 
     private static Map<Integer, String> endpoints(final Configuration current, final String members)

@@ -9,6 +9,7 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.records.ClusterFile;
 import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
@@ -19,23 +20,36 @@ import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes one member the only voter of a new incarnation of the cluster, if the majority is lost for good. The lost
- * members do not belong to the new incarnation, and entries that only they had acknowledged are lost. Works on the data
- * directory of a stopped member.
+ * Makes some members the only voters of a new incarnation of the cluster, if the majority is lost for good. The other
+ * members do not belong to the new incarnation, and entries that only they had are lost. Works on the data directory of
+ * one stopped member, and is repeated on each of the new voters.
  * <p>
- * The order of the steps allows a repetition after a crash, and never leaves a directory whose member the lost ones
- * would still accept: first the incarnation, then the doubt, then the next term with this member's vote, and last the
- * configuration, as an entry of that term.
+ * <b>The members need not agree beforehand.</b> Each appends a configuration of the new voters to its own log, with the
+ * term of its last entry plus {@link ClusterRestore#SKIPPED_TERMS}. The entry depends on nothing but the log and the
+ * voters. So two such entries with the same index and term are the same, after the same entries (Log Matching), and
+ * the logs keep their order of being up to date. Each member then waits for all the others as its witnesses, so the
+ * most complete log wins the election. Its leader replaces the other entries, and draws a new identity.
+ * <p>
+ * <b>The incarnation</b> of several voters follows from the old identity and the voters. So members that were given
+ * different voters do not hear each other.
+ * <p>
+ * <b>After a crash</b> the command can be repeated. The first step moves the directory to a random incarnation, in
+ * which neither the old members nor the new ones hear it, and the last step to that of the new voters. A repetition
+ * replaces its own entry, because a second one would make this log win against more complete ones.
  */
 public final class QuorumRecovery
 {
@@ -50,7 +64,7 @@ public final class QuorumRecovery
      *
      * @param incarnation of the cluster.
      * @param before      the earlier members.
-     * @param index       of the configuration that makes this member the only voter.
+     * @param index       of the configuration with the new voters.
      * @param term        of that configuration.
      */
     public record Result(long incarnation, Configuration before, long index, long term)
@@ -58,14 +72,15 @@ public final class QuorumRecovery
     }
 
     /**
-     * Makes the member of a directory the only voter.
+     * Makes the member of a directory one of the new voters.
      *
      * @param directory data directory, which {@code storage} has opened.
-     * @param storage   of the data.
      * @param owner     owner of the directory.
-     * @throws StorageException if the directory does not name the members, or cannot be written.
+     * @param voters    ids of the new voters, rising; none for this member alone.
+     * @throws StorageException if the directory does not name these members, or cannot be written.
      */
-    public static Result recover(final Path directory, final FileStorage storage, final IdentityFile.Identity owner)
+    public static Result recover(
+        final Path directory, final FileStorage storage, final IdentityFile.Identity owner, final int... voters)
     {
         final SnapshotStore snapshots = snapshotsOf(directory, owner);
         final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
@@ -83,17 +98,50 @@ public final class QuorumRecovery
                 // Otherwise the next start would replace the log, and the new configuration with it.
                 SnapshotStart.reconcile(snapshots, log);
             }
-            final Configuration before = newest(newestOf(snapshots), owner, log);
-            final long incarnation = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-            IdentityFile.incarnation(storage, incarnation);
-            try (DoubtFile doubt = DoubtFile.open(storage))
+            final SnapshotManifest snapshot = newestOf(snapshots);
+            final long last = log.lastIndex();
+            final boolean isRepeated = last >= log.firstIndex() && isOwnEntry(log.termAt(last - 1), log.lastTerm()) &&
+                last > Math.max(log.recovery().commitIndex(), null == snapshot ? 0 : snapshot.index());
+            final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
+            final Configuration after = next(before, owner.memberId(), voters);
+            final boolean isAlone = 1 == after.voters().length;
+
+            final long random = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+            IdentityFile.incarnation(storage, random);
+            try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
             {
+                cluster.identity(0);
+                cluster.onOrigin(Origin.of(directory));
+                // A copy waits for all other voters.
+                cluster.isCopy(!isAlone);
                 doubt.clear();
             }
-            final long term = Math.max(hardState.term(), log.lastTerm()) + 1;
-            hardState.store(term, owner.memberId());
-            return new Result(incarnation, before, append(log, term, alone(before, owner)), term);
+            if (isRepeated)
+            {
+                log.truncateFrom(last);
+            }
+            final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
+            if (term > hardState.term())
+            {
+                hardState.store(term, owner.memberId());
+            }
+            final long index = append(log, term, after);
+            final long incarnation = isAlone ? random : incarnationOf(before.identity(), voters);
+            IdentityFile.incarnation(storage, incarnation);
+            return new Result(incarnation, before, index, term);
         }
+    }
+
+    /** Whether an entry is the one that a recovery has appended. No election leaves out exactly so many terms. */
+    static boolean isOwnEntry(final long termBefore, final long term)
+    {
+        return term - termBefore == ClusterRestore.SKIPPED_TERMS;
+    }
+
+    private static long incarnationOf(final long identity, final int[] voters)
+    {
+        final byte[] name = (identity + Arrays.toString(voters)).getBytes(StandardCharsets.US_ASCII);
+        return UUID.nameUUIDFromBytes(name).getMostSignificantBits() >>> 1 | 1;
     }
 
     /** What an operator who compares the members' last entries must know, if a snapshot is ahead of the log. */
@@ -105,23 +153,51 @@ public final class QuorumRecovery
                 " of term " + snapshot.term() + ": compare that with the other members.");
     }
 
-    private static Configuration alone(final Configuration before, final IdentityFile.Identity owner)
+    /**
+     * The configuration of the new voters, without an identity.
+     *
+     * @param before null if the directory does not name the members.
+     * @throws StorageException if these members cannot go on with this one.
+     */
+    static Configuration next(final Configuration before, final int memberId, final int... voters)
     {
-        final int id = owner.memberId();
-        return Configuration.NONE.plusVoter(id, before.endpoint(id)).withLogId(id, owner.logId())
-            .withRulesVersion(before.rulesVersion());
+        if (null == before || !before.isMember(memberId))
+        {
+            throw new StorageException("neither log nor snapshot has member " + memberId +
+                " among the members: no leader has ever reached it");
+        }
+        Configuration next = Configuration.NONE;
+        for (final int id : 0 == voters.length ? new int[]{memberId} : voters)
+        {
+            if (!before.isMember(id))
+            {
+                throw new StorageException("member " + memberId + " knows no member " + id + ". The members are " +
+                    Arrays.toString(before.members()));
+            }
+            next = next.plusVoter(id, before.endpoint(id));
+        }
+        if (!next.isVoter(memberId))
+        {
+            throw new StorageException("this is the directory of member " + memberId + ", which is not among the " +
+                "new voters. Add it later, with an empty directory");
+        }
+        if (voters.length > 1 && 0 == before.identity())
+        {
+            throw new StorageException("the cluster has no identity yet, by which several voters could find each " +
+                "other: use --alone on one member");
+        }
+        return next.withRulesVersion(before.rulesVersion());
     }
 
-    /** The newest configuration of the log, or of the snapshot that it follows. */
-    private static Configuration newest(
-        final SnapshotManifest snapshot, final IdentityFile.Identity owner, final RaftLog log)
+    /** The newest configuration of the log up to an index, or of the snapshot that it follows; null if none. */
+    private static Configuration newest(final SnapshotManifest snapshot, final RaftLog log, final long lastIndex)
     {
         Configuration newest = membersOf(snapshot);
         final EntryCursor entries = log.newCursor();
         long index = log.firstIndex();
-        while (index <= log.lastIndex())
+        while (index <= lastIndex)
         {
-            if (log.read(index, log.lastIndex(), SCAN_LENGTH, entries) <= 0)
+            if (log.read(index, lastIndex, SCAN_LENGTH, entries) <= 0)
             {
                 throw new StorageException("entry " + index + " of the log cannot be read");
             }
@@ -131,11 +207,6 @@ public final class QuorumRecovery
                 newest = EntryType.CONFIGURATION == entries.type() ? Configuration.decode(
                     entries.buffer(), entries.payloadOffset(), entries.payloadLength()) : newest;
             }
-        }
-        if (null == newest || !newest.isMember(owner.memberId()))
-        {
-            throw new StorageException("neither log nor snapshot has member " + owner.memberId() +
-                " among the members: no leader has ever reached it");
         }
         return newest;
     }

@@ -1,0 +1,45 @@
+package io.ukehi.internal.offline;
+
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.records.IdentityFile;
+import io.ukehi.internal.segment.WalEntry;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.storage.FileStorage;
+import java.nio.file.Path;
+
+/**
+ * The last entry that a stopped member will have after its next start, in its log or in a snapshot.
+ *
+ * @param members        in force at that entry; null if neither log nor snapshot names them.
+ * @param timeNs         cluster time of the entry, in nanoseconds since the epoch; 0 if it has none.
+ * @param beforeRecovery the end without that entry, if {@link QuorumRecovery} has written it; otherwise null.
+ */
+record LogEnd(Configuration members, long index, long term, long timeNs, LogEnd beforeRecovery)
+{
+    /** Changes nothing in the directory, which {@code storage} has opened. */
+    static LogEnd read(final Path directory, final FileStorage storage, final IdentityFile.Identity owner)
+    {
+        final SnapshotManifest snapshot = QuorumRecovery.newestOf(QuorumRecovery.snapshotsOf(directory, owner));
+        final LogEnd ofSnapshot = null == snapshot ? new LogEnd(null, 0, 0, 0, null) : new LogEnd(
+            QuorumRecovery.membersOf(snapshot), snapshot.index(), snapshot.term(), snapshot.clusterTimeNs(), null);
+        LogEnd end = ofSnapshot;
+        boolean isLogKept = null == snapshot;
+        try (WalReader reader = WalReader.open(storage))
+        {
+            while (reader.next())
+            {
+                final WalEntry entry = reader.entry();
+                isLogKept = isLogKept || end == ofSnapshot && entry.index() > snapshot.index() ||
+                    entry.index() == snapshot.index() && entry.term() == snapshot.term();
+                final Configuration members = EntryType.CONFIGURATION == entry.type() ?
+                    Configuration.decode(entry.payload(), 0, entry.payload().capacity()) : end.members;
+                final boolean isRecovery =
+                    entry.index() > ofSnapshot.index && QuorumRecovery.isOwnEntry(end.term, entry.term());
+                end = new LogEnd(members, entry.index(), entry.term(), entry.clusterTimeNs(), isRecovery ? end : null);
+            }
+        }
+        // Otherwise the next start replaces the log by the snapshot.
+        return isLogKept ? end : ofSnapshot;
+    }
+}

@@ -1,0 +1,136 @@
+package io.ukehi.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.offline.QuorumRecovery;
+import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.records.ClusterFile;
+import io.ukehi.internal.records.IdentityFile;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.log.StorageException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Member 1 is the first site. Its learners 2, 3 and 4 are stopped one after the other, so their logs differ. */
+@Tag("aeron")
+@Timeout(120)
+class SecondSiteTest
+{
+    @TempDir
+    Path directory;
+    private TestCluster cluster;
+    private long incarnation;
+
+    @BeforeEach
+    void loseTheFirstSite() throws Exception
+    {
+        // Short appends, so that a new member gets the old entries before the new ones.
+        cluster = new TestCluster(directory, 1, 4)
+            .settings(context -> context.clusterIncarnation(incarnation).maxAppendLength(1024).maxInflightMessages(1));
+        final UkehiNode first = cluster.start().awaitLeader();
+        for (int id = 2; id <= 4; id++)
+        {
+            cluster.start(id);
+            assertEquals(AdminCode.DONE, first.addLearner(cluster.address(id)).get(30, TimeUnit.SECONDS).code());
+        }
+        for (int id = 2; id <= 4; id++)
+        {
+            final long index = TestCluster.put(first, "key" + id, "x".repeat(2000)).index();
+            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            cluster.stop(id);
+        }
+        TestCluster.put(first, "lost", "value");
+        cluster.stop(1);
+    }
+
+    @AfterEach
+    void close()
+    {
+        cluster.close();
+    }
+
+    private FileStorage open(final int id)
+    {
+        return FileStorage.open(directory.resolve("node-" + id));
+    }
+
+    private QuorumRecovery.Result recover(final int id, final int... voters)
+    {
+        try (FileStorage storage = open(id))
+        {
+            return QuorumRecovery.recover(
+                directory.resolve("node-" + id), storage, WalReader.inspect(storage).identity(), voters);
+        }
+    }
+
+    private long identityOf(final int id)
+    {
+        cluster.stop(id);
+        try (FileStorage storage = open(id); ClusterFile file = ClusterFile.open(storage))
+        {
+            return file.identity();
+        }
+    }
+
+    @Test
+    void shouldGoOnWithTheMostCompleteLogAndWithoutTheOldSite() throws Exception
+    {
+        // A mistake and a repetition must not let the shortest log win.
+        final long mistaken = recover(2, 2, 3).incarnation();
+        assertEquals(recover(2, 2, 3, 4), recover(2, 2, 3, 4));
+        incarnation = recover(3, 2, 3, 4).incarnation();
+        assertNotEquals(mistaken, incarnation);
+        cluster.start(2);
+        cluster.start(3);
+        Thread.sleep(1_200);
+        assertEquals(-1, cluster.node(2).leaderId(), "a majority waits for the last voter");
+
+        assertEquals(incarnation, recover(4, 2, 3, 4).incarnation());
+        cluster.start(4);
+        final UkehiNode leader = cluster.awaitLeader();
+        assertEquals(2000, TestCluster.get(leader, "key4").length());
+        assertNull(TestCluster.get(leader, "lost"));
+
+        final long term = leader.term();
+        final UkehiNode old = cluster.start(1);
+        TestCluster.await(() -> NodeRole.LEADER == old.role() && leader.counter(NodeCounters.Kind.DROP_COUNT) > 0);
+        assertTrue(term - old.term() > 1_000_000, "fencing tokens of the old site are lower");
+        final long oldIdentity = identityOf(1);
+
+        cluster.start(5);
+        assertEquals(AdminCode.DONE, leader.addLearner(cluster.address(5)).get(30, TimeUnit.SECONDS).code());
+        final long index = TestCluster.put(leader, "key", "new").index();
+        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+        assertEquals(term, leader.term());
+        final long identity = identityOf(5);
+        assertTrue(0 != identity && oldIdentity != identity);
+        for (int id = 2; id <= 4; id++)
+        {
+            assertEquals(identity, identityOf(id));
+        }
+    }
+
+    @Test
+    void shouldChangeNothingWhenTheVotersAreWrong()
+    {
+        assertThrows(StorageException.class, () -> recover(2, 3, 4));
+        assertThrows(StorageException.class, () -> recover(2, 2, 9));
+        try (FileStorage storage = open(2))
+        {
+            assertEquals(0, IdentityFile.incarnation(storage));
+        }
+        assertNotEquals(0, identityOf(2));
+    }
+}
