@@ -116,7 +116,7 @@ speed()
     # The leader removes log that is 10,000 entries before its snapshot.
     RATE=0 delay s 0
     client s5 "$all" fill 15000 8 > /dev/null
-    on s5 snapshot 1 2 3 --timeout 30 -e "$all" > /dev/null 2> snapshot.log || bad "no snapshot: $(tail -n 1 snapshot.log)"
+    on s5 snapshot 1 2 3 -e "$all" > /dev/null 2> snapshot.log || bad "no snapshot: $(tail -n 1 snapshot.log)"
     for ms; do
         delay s "$ms" "${LOSS:-0}"
         sleep 5

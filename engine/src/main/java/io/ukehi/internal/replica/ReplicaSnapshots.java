@@ -339,6 +339,12 @@ final class ReplicaSnapshots
         {
             return policy.sliceLength();
         }
+        if (schedule.isRequested && nowNs - turnNs < 0)
+        {
+            // An operator waits, and would see no progress until this member's turn.
+            turnNs = nowNs;
+            rate.begin(nowNs);
+        }
         final long allowance = nowNs - turnNs < 0 ? 0 : rate.allowance(nowNs);
         return allowance < Math.min(MIN_SLICE_LENGTH, policy.sliceLength()) ?
             0 : (int)Math.min(allowance, policy.sliceLength());

@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
  */
 public final class SnapshotInput extends SnapshotHold implements SnapshotJob
 {
-    private static final int AHEAD_LENGTH = 2 * 1024 * 1024;
+    private static final int AHEAD_LENGTH = 4 * 1024 * 1024;
     private static final int STEP_LENGTH = 256 * 1024;
 
     private final Crc32c crc = new Crc32c();
