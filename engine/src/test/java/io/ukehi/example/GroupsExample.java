@@ -29,7 +29,6 @@ public final class GroupsExample
     static void put(final String endpoints, final String key, final String value)
     {
         try (GroupClients clients = GroupClients.connect(groupId -> new ClientContext()
-            .embeddedDriver(true)
             .endpoints(endpoints)))
         {
             final KeyRouter<KvClient> stores = clients.router(KvClient::new);

@@ -27,7 +27,7 @@ public final class LedgerClient implements AutoCloseable
 
     LedgerClient(final String endpoints)
     {
-        client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints));
+        client = UkehiClient.connect(new ClientContext().endpoints(endpoints));
     }
 
     long open()

@@ -22,7 +22,6 @@ public final class PartitioningExample implements AutoCloseable
     PartitioningExample(final Map<String, String> endpoints)
     {
         endpoints.forEach((name, list) -> clients.put(name, UkehiClient.connect(new ClientContext()
-            .embeddedDriver(true)
             .endpoints(list))));
         router = new KeyRouter<>(
             new ConsistentHashRing(endpoints.keySet().stream().map(RingNode::new).toList()),

@@ -36,9 +36,9 @@ public final class Trader implements PushListener, LogListener, AutoCloseable
 
     Trader(final String endpoints)
     {
-        client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints));
+        client = UkehiClient.connect(new ClientContext().endpoints(endpoints));
         final PushSubscription market = client.subscribe(OrderBook.MARKET, 0, this);
-        log = LogSubscriber.from(new ClientContext().embeddedDriver(true).endpoints(endpoints), client.sessionId());
+        log = LogSubscriber.from(new ClientContext().endpoints(endpoints), client.sessionId());
         while (0 == market.nextNumber())
         {
             poll();
