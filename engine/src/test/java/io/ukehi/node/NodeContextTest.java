@@ -19,6 +19,8 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -348,7 +350,9 @@ class NodeContextTest
         for (final Method method : NodeContext.class.getMethods())
         {
             if (Modifier.isPublic(method.getModifiers()) && 1 == method.getParameterCount() &&
-                NodeContext.class == method.getReturnType() && !Modifier.isStatic(method.getModifiers()))
+                NodeContext.class == method.getReturnType() && !Modifier.isStatic(method.getModifiers()) &&
+                !"idle".equals(method.getName()) &&
+                !Set.of(Duration.class, Path.class).contains(method.getParameterTypes()[0]))
             {
                 setters.add(method.getName());
                 NodeContext.class.getMethod(method.getName());
@@ -368,6 +372,19 @@ class NodeContextTest
             setter.invoke(context, value);
             assertEquals(value, NodeContext.class.getMethod(entry.getKey()).invoke(context), entry.getKey());
         }
+    }
+
+    @Test
+    void shouldTakeDurationsAndPaths()
+    {
+        final NodeContext context = context().electionTimeout(Duration.ofNanos(1), Duration.ofNanos(2))
+            .heartbeatInterval(Duration.ofNanos(3)).sessionTimeout(Duration.ofNanos(4))
+            .snapshotInterval(ChronoUnit.FOREVER.getDuration()).dataDirectory(Path.of("a"))
+            .idle(NodeContext.Idle.YIELD);
+        assertEquals(List.of(1L, 2L, 3L, 4L, Long.MAX_VALUE, "a", NodeContext.Idle.YIELD), List.of(
+            context.electionTimeoutMinNs(), context.electionTimeoutMaxNs(), context.heartbeatIntervalNs(),
+            context.sessionTimeoutNs(), context.snapshotIntervalNs(), context.dataDirectoryName(),
+            context.idleStrategyName()));
     }
 
     private static Object sample(final Class<?> type)
