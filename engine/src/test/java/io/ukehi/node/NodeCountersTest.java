@@ -29,7 +29,7 @@ class NodeCountersTest
             final long value = switch (kind)
             {
                 case ROLE -> NodeRole.RECOVERING.value();
-                case LEADER_ID -> -1;
+                case LEADER_ID, STATE_SIZE, STATE_LIMIT -> -1;
                 default -> 0;
             };
             assertEquals(value, counters.get(kind), kind.name());
