@@ -3,6 +3,9 @@ package io.ukehi.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.options.Arguments;
+import io.ukehi.internal.options.StandardOutput;
+import io.ukehi.internal.store.ScanCommand;
 import io.ukehi.internal.trial.DemoLoad;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
@@ -12,10 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import picocli.CommandLine;
 
 /**
  * The launcher runs this once after a build and keeps what the JVM has loaded and learnt, so that later commands start
  * faster, and nodes are sooner at full speed. It runs a cluster of three, commands that talk to it, and a load.
+ * <p>
+ * It does not use {@link UkehiTool}: with that class in the cache, every JVM would open the jars for picocli's
+ * exceptions.
  * <p>
  * The nodes listen on free ports. All files are in one directory, which the launcher removes.
  */
@@ -34,7 +41,8 @@ final class AotTraining
     /** The argument is an existing directory. Exit code 0 if the cluster stored a value and returned it. */
     public static void main(final String[] args)
     {
-        final Path directory = Path.of(args[0]);
+        StandardOutput.install();
+        final Path directory = Path.of(Arguments.asGiven(args)[0]);
         final int[] ports = FreePorts.draw(2 * SIZE);
         // Properties have priority over the environment, which may name a real cluster.
         System.setProperty(NodeContext.MEMBER_ID_PROP_NAME, "1");
@@ -48,7 +56,7 @@ final class AotTraining
             .mapToObj(id -> id + "=localhost:" + ports[SIZE + id - 1]).collect(Collectors.joining(",")));
         System.setProperty(ClientContext.AERON_DIR_PROP_NAME, directory.resolve("client-driver").toString());
 
-        new Thread(() -> UkehiTool.run("node")).start();
+        new Thread(() -> new CommandLine(new NodeCommand()).execute()).start();
         int code = 1;
         try
         {
@@ -58,9 +66,12 @@ final class AotTraining
                     .memberId(id)
                     .dataDirectoryName(directory.resolve("node-" + id).toString())
                     .aeronDirectoryName(directory.resolve("driver-" + id).toString())
+                    .httpEndpoint("localhost")
                     .stateMachine(KvStateMachine.oneOf(SIZE)));
             }
-            code = UkehiTool.run("put", "key", "value") | UkehiTool.run("get", "key");
+            code = QuickStart.run("put", "key", "value") | QuickStart.run("get", "key") |
+                new CommandLine(new ScanCommand()).execute();
+            QuickStart.run("status");
             load();
         }
         finally

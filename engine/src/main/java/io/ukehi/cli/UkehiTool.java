@@ -6,9 +6,7 @@ import io.ukehi.internal.doctor.DoctorCommand;
 import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.offline.RestoreCommand;
 import io.ukehi.internal.offline.WalCommand;
-import io.ukehi.internal.options.Arguments;
 import io.ukehi.internal.options.ClusterOptions;
-import io.ukehi.internal.options.StandardOutput;
 import io.ukehi.internal.store.CasCommand;
 import io.ukehi.internal.store.DeleteCommand;
 import io.ukehi.internal.store.ExportCommand;
@@ -42,7 +40,6 @@ import picocli.CommandLine.Command;
     versionProvider = UkehiTool.Version.class)
 public final class UkehiTool
 {
-    private static final Set<String> SERVERS = Set.of("node", "dev");
     /** They describe the other commands. */
     private static final Set<String> DESCRIBING = Set.of("help", "generate-completion");
     /** In the order of the help. */
@@ -50,6 +47,10 @@ public final class UkehiTool
 
     static
     {
+        // Picocli would search all jars for Groovy, and load the classes of SQL and java.time, at each start.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+
         COMMANDS.put("demo", DemoCommand.class);
         COMMANDS.put("chaos", ChaosCommand.class);
         COMMANDS.put("dev", DevCommand.class);
@@ -87,11 +88,7 @@ public final class UkehiTool
     /** Runs a subcommand and exits with its code. */
     public static void main(final String[] args)
     {
-        final StandardOutput output = StandardOutput.install();
-        final int code = run(Arguments.asGiven(args));
-        // A server's exit code does not depend on whether its output could be written.
-        final boolean isServer = args.length > 0 && SERVERS.contains(args[0]);
-        System.exit(isServer ? code : output.exitCode(code, ClusterOptions.EXIT_UNKNOWN));
+        QuickStart.main(args);
     }
 
     /**
@@ -161,6 +158,22 @@ public final class UkehiTool
                 command.getCommandSpec().qualifiedName() + " ... -- " + unmatched.get(0));
         }
         return code;
+    }
+
+    /** Prints the failure of a command that ran without picocli, as picocli would. Returns the exit code. */
+    static int report(final Exception failure, final String... args)
+    {
+        final CommandLine all = commandLine(args);
+        final CommandLine command = all.getSubcommands().getOrDefault(args[0], all);
+        try
+        {
+            return onFailure(failure, command, null);
+        }
+        catch (final Exception unexplained)
+        {
+            unexplained.printStackTrace();
+            return command.getCommandSpec().exitCodeOnExecutionException();
+        }
     }
 
     private static int onFailure(

@@ -1,7 +1,7 @@
 package io.ukehi.internal;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,8 +14,9 @@ import org.agrona.BitUtil;
 public final class Settings
 {
     private final SettingList declared;
-    private final Map<Setting<?>, Object> values = new HashMap<>();
-    private final Map<Setting<?>, String> unreadable = new HashMap<>();
+    /** By identity, because the first hash of a record takes a command 10 ms. */
+    private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
+    private final Map<Setting<?>, String> unreadable = new IdentityHashMap<>();
 
     /**
      * Reads system properties first.

@@ -2,6 +2,7 @@ package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.FreePorts;
@@ -74,6 +75,25 @@ class FirstWeekTest
         {
             Tool.feed(line, 4, arguments);
             assertNotNull(node.failure());
+        }
+    }
+
+    @Test
+    void shouldRunPlainCommandsAsPicocliWould()
+    {
+        for (final String other : List.of("put k", "put k -v", "get k v", "get -h", "status -e", "-e x status", "scan",
+            "get k -e a -e b", "get -- -e k"))
+        {
+            assertNull(QuickStart.parse(other.split(" ")), other);
+        }
+        assertNotNull(QuickStart.parse("put", "-e", endpoints, "k", "-"));
+        try (UkehiNode node = launch(new KvStateMachine()))
+        {
+            Tool.feed("v", 0, "put", "-e", endpoints, "k", "-");
+            assertEquals("v\n", Tool.run(0, "get", "k", "-e", endpoints));
+            assertEquals(Tool.run(4, "get", "", "-e", endpoints, "--timeout", "5"),
+                Tool.run(4, "get", "", "-e", endpoints));
+            assertTrue(Tool.run(0, "status", "-e", endpoints).contains(" leader ") && node.isLeader());
         }
     }
 

@@ -38,7 +38,7 @@ class LauncherTest
     /** Waits for its input to end before it loads another class, as a member does that elects a leader one day. */
     private static final String PROGRAM = """
         package io.ukehi.cli;
-        public class UkehiTool
+        public class QuickStart
         {
             public static void main(final String[] args) throws Exception
             {
@@ -72,7 +72,7 @@ class LauncherTest
         Files.createDirectories(tree.resolve("engine/target/lib"));
         output = tree.resolve("output");
         jar = tree.resolve("engine/target/ukehi-engine-1.jar");
-        final Path source = tree.resolve("UkehiTool.java");
+        final Path source = tree.resolve("QuickStart.java");
         final Path classes = Files.createDirectory(tree.resolve("classes"));
         Files.writeString(source, PROGRAM);
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(

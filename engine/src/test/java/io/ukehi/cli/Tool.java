@@ -41,7 +41,7 @@ final class Tool
         System.setErr(both);
         try
         {
-            final int code = UkehiTool.run(args);
+            final int code = QuickStart.run(args);
             assertEquals(expectedCode, code, output.toString(StandardCharsets.UTF_8));
         }
         finally

@@ -8,9 +8,16 @@ public abstract class ClusterCommand implements Callable<Integer>
 {
     /** Where the cluster is. */
     @Mixin
-    protected ClusterOptions cluster;
+    protected ClusterOptions cluster = new ClusterOptions();
 
     /** How to print. */
     @Mixin
-    protected Output output;
+    protected Output output = new Output();
+
+    /** Sets what {@code --endpoints} would. Returns this. */
+    public final ClusterCommand at(final String endpoints)
+    {
+        cluster.endpoints = endpoints;
+        return this;
+    }
 }

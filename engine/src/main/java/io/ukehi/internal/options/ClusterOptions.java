@@ -32,7 +32,7 @@ public final class ClusterOptions
         description = "Where members take clients: ID=HOST:PORT,... Default: the property ukehi.client.endpoints, " +
             "the variable UKEHI_CLIENT_ENDPOINTS, the settings of this machine's member, or the cluster of " +
             "\"ukehi dev\".")
-    private String endpoints;
+    String endpoints;
 
     @Option(names = "--cluster-id", paramLabel = "N", description = "The members' ukehi.cluster.id. Default: 1.")
     private Long clusterId;
@@ -53,9 +53,8 @@ public final class ClusterOptions
         names = "--timeout",
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
-        description = "How long to wait. Default: ${DEFAULT-VALUE}.",
-        defaultValue = "5")
-    private int timeoutSeconds;
+        description = "How long to wait. Default: ${DEFAULT-VALUE}.")
+    private int timeoutSeconds = 5;
 
     private LocalMember local;
     /** 0 until it is known. */

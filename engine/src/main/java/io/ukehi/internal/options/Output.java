@@ -22,9 +22,8 @@ public final class Output
     @Option(
         names = "--output",
         paramLabel = "FORMAT",
-        defaultValue = "table",
-        description = "How to print the result: table, or json for programs. Default: ${DEFAULT-VALUE}.")
-    private Format format;
+        description = "How to print the result: table, or json for programs. Default: table.")
+    private Format format = Format.TABLE;
 
     /** Where text went before {@link #explain()}. */
     private final PrintStream results = System.out;

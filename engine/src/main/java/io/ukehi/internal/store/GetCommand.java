@@ -29,11 +29,10 @@ public final class GetCommand extends ClusterCommand
     @Option(
         names = "--consistency",
         paramLabel = "KIND",
-        defaultValue = "linearizable",
         description = "linearizable: from the leader, which a majority confirms; lease: from the leader, which may " +
             "rely on its lease; follower: from any member, which asks the leader; stale: from any member, not older " +
             "than --max-lag. Default: ${DEFAULT-VALUE}.")
-    private String consistency;
+    private String consistency = "linearizable";
 
     @Option(
         names = "--max-lag",
@@ -50,6 +49,14 @@ public final class GetCommand extends ClusterCommand
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key;
+
+    /** With only its argument. */
+    public static GetCommand of(final String key)
+    {
+        final GetCommand command = new GetCommand();
+        command.key = key;
+        return command;
+    }
 
     @Override
     public Integer call()

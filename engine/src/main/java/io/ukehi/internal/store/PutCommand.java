@@ -29,6 +29,15 @@ public final class PutCommand extends ClusterCommand
         description = "Removes the key after this time: a number with ms, s, m, h or d.")
     private Long ttlNs;
 
+    /** With only its arguments. */
+    public static PutCommand of(final String key, final String value)
+    {
+        final PutCommand command = new PutCommand();
+        command.key = key;
+        command.value = value;
+        return command;
+    }
+
     @Override
     public Integer call() throws IOException
     {
