@@ -79,6 +79,14 @@ class FirstWeekTest
     }
 
     @Test
+    void shouldNotMixTheDatabasesOfRedis()
+    {
+        final String line = "{\"db\":%d,\"key\":\"k\",\"ttl\":-1,\"type\":\"string\",\"value\":\"v\",\"size\":1}\n";
+        assertTrue(Tool.feed(line.formatted(0) + line.formatted(1), 1, "import", "-e", endpoints)
+            .matches("(?s).*line 2 .* another database of Redis.* 0 values are stored.*"));
+    }
+
+    @Test
     void shouldRunPlainCommandsAsPicocliWould()
     {
         for (final String other : List.of("put k", "put k -v", "get k v", "get -h", "status -e", "-e x status", "scan",

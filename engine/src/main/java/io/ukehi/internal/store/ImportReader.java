@@ -39,6 +39,8 @@ final class ImportReader
     private JSONTokener rest = new JSONTokener("");
     private boolean isAfterReturn;
     private long lineCount;
+    /** The database of Redis from which the entries come; null until one names it. */
+    private Object database;
 
     ImportReader(final InputStream input) throws IOException
     {
@@ -136,6 +138,14 @@ final class ImportReader
     private Entry entry(final JSONObject object)
     {
         refuseForeign(object);
+        if (object.has("type") && object.opt("db") instanceof final Integer number)
+        {
+            if (null != database && !database.equals(number))
+            {
+                throw new JSONException("it is from another database of Redis, whose keys may be the same" + CONVERT);
+            }
+            database = number;
+        }
         final byte[] key = bytes(object, "key");
         final byte[] value = bytes(object, "value");
         if (0 == key.length || key.length > KvCodec.MAX_KEY_LENGTH || value.length > KvCodec.MAX_VALUE_LENGTH)
