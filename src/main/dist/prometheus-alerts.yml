@@ -9,11 +9,12 @@ groups:
   - name: ukehi
     rules:
       - alert: UkehiNoLeader
-        # A member without an identity waits to be added to a cluster. Older versions have no ukehi_voters.
+        # A member without an identity waits to be added to a cluster. ukehi_voters is absent while a member reads
+        # its log, and in older versions. Such members count only where no other has it.
         expr: >-
           max by (job, cluster, identity, group) (
             ukehi_leader_id * on (job, instance, group) group_left (identity) (ukehi_voters >= bool 0)
-            or on (job, instance, group) ukehi_leader_id) <= 0
+            or on (job, group) ukehi_leader_id) <= 0
           unless on (job, identity) ukehi_voters{identity="0000000000000000"}
         for: 10s
         labels: {severity: critical}
@@ -34,6 +35,7 @@ groups:
         expr: >-
           count by (job, identity, group) (ukehi_voters{identity!="0000000000000000"})
           < max by (job, identity, group) (ukehi_voters)
+          unless on (job, group) (ukehi_leader_id unless on (job, instance, group) ukehi_voters)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -45,6 +47,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind the leader"
+          runbook: monitoring.md#alerts
+      - alert: UkehiLearnerBehind
+        expr: ukehi_learner_delay_seconds > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A learner of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
           runbook: monitoring.md#alerts
       - alert: UkehiMemberInDoubt
         expr: ukehi_doubtful_index > 0

@@ -84,3 +84,18 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="UkehiStoreNearlyFull", instance="a"}', value: 1}
+  - name: one member reads its log, another is not upgraded yet, and a learner is behind
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_leader_id{job="pods", instance="a"}', values: 1x40}
+      - {series: 'ukehi_voters{job="pods", instance="a", identity="aa"}', values: 3x40}
+      - {series: 'ukehi_learner_delay_seconds{job="pods", instance="a"}', values: 11x40}
+      - {series: 'ukehi_leader_id{job="pods", instance="b"}', values: -1x40}
+      - {series: 'ukehi_leader_id{job="old", instance="c"}', values: 1x40}
+      - {series: 'ukehi_leader_id{job="old", instance="d"}', values: 1x40}
+      - {series: 'ukehi_voters{job="old", instance="d", identity="bb"}', values: 2x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiLearnerBehind", instance="a"}', value: 1}

@@ -309,6 +309,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
         counters.set(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
         counters.set(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
+        counters.set(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */

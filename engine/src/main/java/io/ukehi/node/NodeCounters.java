@@ -120,7 +120,10 @@ public final class NodeCounters implements AutoCloseable
         STATE_SIZE,
 
         /** Limit of the state's bytes on which the members have agreed; -1 if there is none. */
-        STATE_LIMIT;
+        STATE_LIMIT,
+
+        /** At the leader: age in milliseconds of the oldest entry that a learner lacks; otherwise 0. */
+        LEARNER_DELAY_MS;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -248,6 +251,8 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_duty_cycles_late", "Duty cycles that began more than 10 ms late", value);
             case STATE_SIZE -> to.gauge("ukehi_state_size_bytes", "Bytes of the state; -1 if unknown", value);
             case STATE_LIMIT -> to.gauge("ukehi_state_limit_bytes", "Limit of the state; -1 if none", value);
+            case LEARNER_DELAY_MS -> to.gauge(
+                "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {
