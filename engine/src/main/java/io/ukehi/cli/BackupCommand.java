@@ -10,6 +10,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.json.JSONObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,6 +48,11 @@ final class BackupCommand extends ClusterCommand
 
     @Option(names = "--check", description = "Makes no backup, but verifies FILE and prints what it contains.")
     private boolean isCheck;
+
+    @Option(
+        names = "--stale",
+        description = "Makes a backup also from members without a leader, whose state may be old.")
+    private boolean isStale;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup. An earlier file is replaced.")
     private Path file;
@@ -78,9 +85,22 @@ final class BackupCommand extends ClusterCommand
             UkehiClient.connect(group).close();
             members = members(group);
         }
+        final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
+        while (!isStale && members.stream().allMatch(member -> member.status().leaderId() <= 0))
+        {
+            if (System.nanoTime() - deadlineNs > 0)
+            {
+                throw new IllegalStateException("no member that answers over HTTP knows a leader, so its state may " +
+                    "be old. Ask another member, or add --stale");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            members = members(group);
+        }
         final HttpStatus.Answer source = members.getFirst();
         // Entries that another member knows to be committed must be in the backup too.
-        long index = members.stream().mapToLong(member -> member.status().commitIndex()).max().orElseThrow();
+        long index = members.stream()
+            .mapToLong(member -> Math.max(member.status().commitIndex(), member.leaderCommitIndex()))
+            .max().orElseThrow();
         long idleSinceNs = System.nanoTime();
         while (System.nanoTime() - idleSinceNs < IDLE_LIMIT_NS)
         {
@@ -155,7 +175,8 @@ final class BackupCommand extends ClusterCommand
     {
         final URI uri = URI.create("http://" + HttpStatus.hostOf(member.address()) + ":" +
             member.address().getPort() + member.prefix() + "/admin/backup?index=" + index);
-        final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection();
+        // Directly, like the status before it: a proxy of the JVM is for other hosts, and must not get the token.
+        final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection(Proxy.NO_PROXY);
         request.setRequestMethod("POST");
         request.setRequestProperty("Authorization", "Bearer " + secret);
         request.setConnectTimeout(READ_TIMEOUT_MS);

@@ -1,12 +1,16 @@
 package io.ukehi.cli;
 
 import io.ukehi.internal.EventLine;
+import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.internal.options.StopSignal;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,10 +69,7 @@ final class DevCommand implements Callable<Integer>
     {
         System.out.println("A cluster of three runs in this process; its logs are in " + directory + ".");
         System.out.println("In another terminal:");
-        System.out.println("  ./ukehi put greeting hello");
-        System.out.println("  ./ukehi get greeting");
-        System.out.println("  ./ukehi cas greeting world --expect hello");
-        System.out.println("  ./ukehi status");
+        examples().forEach(System.out::println);
         System.out.println("In a browser: http://localhost:9101/");
         System.out.println("Ctrl-C stops it; started again, everything is still there.");
     }
@@ -95,5 +96,15 @@ final class DevCommand implements Callable<Integer>
                 }
             }
         }
+    }
+
+    /** Where commands would find another cluster by themselves, the examples name this one. */
+    static List<String> examples()
+    {
+        final String launcher = Files.isRegularFile(Path.of("ukehi")) ? "  ./ukehi " : "  ukehi ";
+        final String dev = ClusterOptions.DEV_ENDPOINTS;
+        final String option = dev.equals(new ClusterOptions().given().endpoints()) ? "" : " -e " + dev;
+        return Stream.of("put greeting hello", "get greeting", "cas greeting world --expect hello", "status")
+            .map(command -> launcher + command + option).toList();
     }
 }

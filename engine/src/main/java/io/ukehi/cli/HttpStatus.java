@@ -42,7 +42,8 @@ final class HttpStatus
      * @param groupCount of the member; 1 in the answer for one of several groups.
      */
     record Answer(
-        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull)
+        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
+        long leaderCommitIndex)
     {
     }
 
@@ -86,7 +87,7 @@ final class HttpStatus
                 hostOf(address), address.getPort(), prefix + StatusRequest.PATH, timeoutNs)));
             return context.clusterId() != status.number("clusterId") ? null : new Answer(
                 address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
-                status.values.optBoolean("isDiskFull"));
+                status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"));
         }
         catch (final IOException | RuntimeException ignore)
         {

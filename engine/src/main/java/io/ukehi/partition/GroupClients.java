@@ -1,10 +1,12 @@
 package io.ukehi.partition;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -62,6 +64,11 @@ public final class GroupClients implements AutoCloseable
                 throw new UkehiClientException("each member has " + count + (1 == count ? " group" : " groups") +
                     " and not " + first.groups() + ": leave out " + ClientContext.GROUPS_PROP_NAME);
             }
+            if (0 == told && 1 == count && 0 == first.groupId() && hasSeveralGroups(contextOf.apply(0)))
+            {
+                throw new UkehiClientException("the members have several groups, and one is of a version that does " +
+                    "not tell how many: set " + ClientContext.GROUPS_PROP_NAME);
+            }
             for (int id = 1; id < count; id++)
             {
                 final ClientContext context = contextOf.apply(id);
@@ -79,6 +86,29 @@ public final class GroupClients implements AutoCloseable
             throw thrown;
         }
         return all;
+    }
+
+    /**
+     * Whether a member answers for a second group within half a second. It works also with members of a version that
+     * does not tell its number of groups. Ask only if a member has just answered for group 0.
+     *
+     * @param context for a client of its own, which this method changes.
+     */
+    public static boolean hasSeveralGroups(final ClientContext context)
+    {
+        if (context.embeddedDriver() && !Strings.isEmpty(context.aeronDirectoryName()))
+        {
+            context.aeronDirectoryName(context.aeronDirectoryName().replaceFirst("/+$", "") + "-" + NAME + 1);
+        }
+        try (UkehiClient second = UkehiClient.openForQueries(context.groups(2).groupId(1)))
+        {
+            second.groupCount(TimeUnit.MILLISECONDS.toNanos(500));
+            return true;
+        }
+        catch (final ClientTimeoutException ignore)
+        {
+            return false;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,7 +37,7 @@ class FirstWeekTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.draw(2);
+    private final int[] ports = FreePorts.draw(4);
     private final String endpoints = "1=localhost:" + ports[1];
     private final List<Throwable> errors = Collections.synchronizedList(new ArrayList<>());
 
@@ -87,6 +88,12 @@ class FirstWeekTest
     }
 
     @Test
+    void shouldNameTheRemedyForAnIndentedFile()
+    {
+        assertTrue(Tool.feed("{\n  \"key\": \"k\"\n}", 1, "import", "-e", endpoints).contains("jq -c ."));
+    }
+
+    @Test
     void shouldRunPlainCommandsAsPicocliWould()
     {
         for (final String other : List.of("put k", "put k -v", "get k v", "get -h", "status -e", "-e x status", "scan",
@@ -127,5 +134,27 @@ class FirstWeekTest
             assertTrue(node.isLeader());
         }
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldMakeNoBackupWithoutALeader()
+    {
+        final String token = "a token of a test";
+        try (UkehiNode node = UkehiNode.launch(new NodeContext()
+            .memberId(1)
+            .members("1=localhost:" + ports[0] + ":" + ports[1] + ",2=localhost:" + ports[2] + ":" + ports[3])
+            .segmentLength(2 * 1024 * 1024)
+            .dataDirectoryName(directory.resolve("node").toString())
+            .httpEndpoint("localhost")
+            .httpToken(token)
+            .stateMachine(new KvStateMachine())))
+        {
+            final String file = directory.resolve("backup").toString();
+            assertTrue(Tool.run(1, "backup", file, "-e", endpoints, "--token", token, "--timeout", "2")
+                .contains("add --stale"));
+            assertTrue(Tool.run(1, "backup", file, "-e", endpoints, "--token", token, "--stale")
+                .contains("nothing to back up"));
+            assertFalse(node.isLeader());
+        }
     }
 }

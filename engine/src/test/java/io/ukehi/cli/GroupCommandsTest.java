@@ -1,6 +1,7 @@
 package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.FreePorts;
 import io.ukehi.internal.offline.BackupFile;
+import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.StorageException;
@@ -125,6 +127,7 @@ class GroupCommandsTest
     {
         groups.close();
         start("five", 1, 5);
+        assertFalse(GroupClients.hasSeveralGroups(context()));
         run(0, "put", "b", "1", "--group", "5");
         assertEquals("b\t1\n", run(0, "scan", "--group", "5", "--groups", "1"));
         assertTrue(run(0, "status", "--group", "5").contains(" leader "));
@@ -151,6 +154,41 @@ class GroupCommandsTest
             assertEquals("removed 200 keys, and left 1 locks\n", run(0, "delete", "--all"));
         }
         assertEquals("", run(0, "export"));
+    }
+
+    @Test
+    void shouldEmptyOnlyTheGroupOfTheSetting()
+    {
+        System.setProperty(ClientContext.GROUP_ID_PROP_NAME, "1");
+        try
+        {
+            run(0, "put", "a", "1");
+            run(0, "put", "b", "1");
+            run(0, "delete", "--all");
+        }
+        finally
+        {
+            System.clearProperty(ClientContext.GROUP_ID_PROP_NAME);
+        }
+        assertEquals("a\t1\n", run(0, "scan"));
+    }
+
+    @Test
+    void shouldKeepAKeyThatIsWrittenWhileOthersAreDeleted() throws Exception
+    {
+        try (GroupClients clients = GroupClients.connect(id -> context()))
+        {
+            final KeyRouter<KvClient> stores = clients.router(KvClient::new);
+            stores.route("a").put("a", "old");
+            final CompletableFuture<String> deleted = CompletableFuture.supplyAsync(() -> run(0, "delete", "--all"));
+            while (null != stores.route("a").get("a") && !deleted.isDone())
+            {
+                Thread.onSpinWait();
+            }
+            stores.route("b").put("b", "new");
+            deleted.get();
+            assertEquals("new", stores.route("b").get("b"));
+        }
     }
 
     @Test
@@ -239,6 +277,7 @@ class GroupCommandsTest
         System.setProperty("ukehi.config", config.toString());
         try
         {
+            assertTrue(DevCommand.examples().stream().allMatch(line -> line.endsWith(ClusterOptions.DEV_ENDPOINTS)));
             Tool.run(0, "put", "b", "1", "--timeout", "30");
             Tool.run(0, "backup", directory.resolve("daily.backup").toString(), "--timeout", "30");
         }

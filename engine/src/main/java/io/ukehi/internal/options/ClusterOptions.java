@@ -3,6 +3,7 @@ package io.ukehi.internal.options;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.Settings;
 import io.ukehi.kv.KvClient;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.KeyRouter;
@@ -88,12 +89,21 @@ public final class ClusterOptions
     /** Of the group in which keys are. A command is about keys of one group. */
     public ClientContext contextOf(final Iterable<byte[]> keys)
     {
-        final List<ClientContext> contexts = contexts();
+        final List<ClientContext> contexts = contextsOfKeys();
         return contexts.get(indexOf(keys));
     }
 
-    /** Of all groups, or of the chosen one. */
+    /** Of all groups, or of the one that the option or the client's setting chooses. */
     public List<ClientContext> contexts()
+    {
+        final List<ClientContext> all = contextsOfKeys();
+        final String name = ClientContext.GROUP_ID_PROP_NAME;
+        final boolean isSet = !Strings.isEmpty(System.getProperty(name, System.getenv(Settings.environmentName(name))));
+        return isSet ? List.of(given().groups(groupCount)) : all;
+    }
+
+    /** Of the groups in which keys may be. Only the option puts a key elsewhere than the ring does. */
+    public List<ClientContext> contextsOfKeys()
     {
         if (0 == groupCount)
         {
@@ -103,7 +113,7 @@ public final class ClusterOptions
             IntStream.range(0, groupCount).mapToObj(this::ofGroup).toList();
     }
 
-    /** The place of a key's group in {@link #contexts()}, which must have been called. */
+    /** The place of a key's group in {@link #contextsOfKeys()}, which must have been called. */
     public int indexOf(final byte[] key)
     {
         if (1 == groupCount || null != groupId)
@@ -162,7 +172,15 @@ public final class ClusterOptions
             final UkehiClient client = UkehiClient.openForQueries(isFirstGroup ? given().groupId(0) : given());
             try
             {
-                onGroupCount(client.groupCount(isAmbiguous ? Math.min(TURN_NS, timeoutNs / 2) : timeoutNs));
+                final int told = client.groupCount(isAmbiguous ? Math.min(TURN_NS, timeoutNs / 2) : timeoutNs);
+                onGroupCount(told);
+                // During an upgrade, the member that answers first must not decide in which group a key is.
+                if (0 == told && 1 == groupCount && null == groups && null == groupId && !isAmbiguous &&
+                    GroupClients.hasSeveralGroups(given()))
+                {
+                    throw new IllegalStateException("the members have several groups, and one is of a version that " +
+                        "does not tell how many: add --groups");
+                }
                 if (isAmbiguous && isFirstGroup && 1 == groupCount)
                 {
                     throw new IllegalStateException("there is no group " + given().groupId() + ": the members " +

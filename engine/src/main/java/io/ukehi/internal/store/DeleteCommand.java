@@ -12,6 +12,7 @@ import io.ukehi.kv.KvTransaction;
 import io.ukehi.kv.KvTransactionResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,16 +71,19 @@ public final class DeleteCommand extends ClusterCommand
 
     private int removeAll(final byte[] prefix)
     {
+        final Iterator<Long> indexes = cluster.contexts().stream().map(DeleteCommand::indexOf).toList().iterator();
         for (final ClientContext context : cluster.contexts())
         {
+            final long index = indexes.next();
             try (UkehiClient client = UkehiClient.openForQueries(context))
             {
                 final KvClient store = new KvClient(client);
                 final StoreScan.Pages pages = new StoreScan.Pages(store, prefix, StoreScan.PAGE, true);
                 for (ArrayDeque<KvEntry> page = pages.page(); !page.isEmpty(); page = pages.page())
                 {
-                    final List<KvEntry> values = page.stream().filter(entry -> !entry.isLock()).toList();
-                    lockCount += page.size() - values.size();
+                    final List<KvEntry> values =
+                        page.stream().filter(entry -> !entry.isLock() && entry.version() <= index).toList();
+                    lockCount += page.stream().filter(KvEntry::isLock).count();
                     page.clear();
                     remove(store, values);
                 }
@@ -93,6 +97,16 @@ public final class DeleteCommand extends ClusterCommand
         output.print("removed " + removedCount + " keys" + (0 == lockCount ? "" : ", and left " + lockCount + " locks"),
             "isRemoved", removedCount > 0, "count", removedCount, "lockCount", lockCount);
         return removedCount > 0 ? 0 : 1;
+    }
+
+    /** The present index of a group. A value with a higher version was written after this command began. */
+    private static long indexOf(final ClientContext group)
+    {
+        try (UkehiClient client = UkehiClient.openForQueries(group))
+        {
+            new KvClient(client).scan("", 1);
+            return client.readIndex();
+        }
     }
 
     /** A key that was written after the scan stays, since it may be a lock now. */

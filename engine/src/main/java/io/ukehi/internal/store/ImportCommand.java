@@ -69,7 +69,7 @@ public final class ImportCommand extends ClusterCommand
     {
         // The first lines come before the connection: they may take long, and a session would expire meanwhile.
         boolean isEnded = readBatch(in);
-        final List<ClientContext> contexts = batch.isEmpty() ? List.of() : cluster.contexts();
+        final List<ClientContext> contexts = batch.isEmpty() ? List.of() : cluster.contextsOfKeys();
         final UkehiClient[] clients = new UkehiClient[contexts.size()];
         try
         {

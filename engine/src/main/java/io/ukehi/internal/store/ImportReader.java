@@ -63,7 +63,7 @@ final class ImportReader
         {
             while (findObject())
             {
-                final JSONObject object = new JSONObject(rest);
+                final JSONObject object = readObject();
                 final Entry entry = entry(object);
                 if (!object.optBoolean("lock"))
                 {
@@ -75,12 +75,25 @@ final class ImportReader
         catch (final CharacterCodingException ex)
         {
             throw new IllegalStateException("line " + lineCount + " is not in " + charset + ". Convert the file to " +
-                "UTF-8, for example with \"iconv -f windows-1252 -t utf-8\"", ex);
+                "UTF-8, for example with \"iconv -f windows-1252 -t utf-8\". If it is compressed, unpack it", ex);
         }
         catch (final JSONException | IllegalArgumentException ex)
         {
             throw new IllegalStateException(
                 "line " + lineCount + " is not as \"ukehi export\" prints it: " + ex.getMessage(), ex);
+        }
+    }
+
+    private JSONObject readObject()
+    {
+        try
+        {
+            return new JSONObject(rest);
+        }
+        catch (final JSONException ex)
+        {
+            throw rest.end() ? new JSONException("its object does not end on this line. If the file is indented, " +
+                "convert it with \"jq -c .\"", ex) : ex;
         }
     }
 
