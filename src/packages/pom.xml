@@ -8,6 +8,11 @@
     <name>Ukehi packages</name>
     <description>What an operator installs: an archive and a Debian package.</description>
 
+    <properties>
+        <!-- In UTC. The plugin's own time is the fixed one of reproducible builds. -->
+        <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
+    </properties>
+
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId></dependency>
         <!-- The command line's libraries: the engine does not pass them on. -->
@@ -74,7 +79,7 @@
                             <deb>${project.build.directory}/ukehi_${project.version}_all.deb</deb>
                             <!-- apt installs a package only if its version is higher than the installed one. -->
                             <snapshotExpand>true</snapshotExpand>
-                            <snapshotTemplate>SNAPSHOT.[yyyyMMddHHmmss]</snapshotTemplate>
+                            <snapshotTemplate>SNAPSHOT.${maven.build.timestamp}</snapshotTemplate>
                             <attach>false</attach>
                             <skipPOMs>false</skipPOMs>
                             <dataSet>
