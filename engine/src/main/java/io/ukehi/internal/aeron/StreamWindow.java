@@ -9,10 +9,11 @@ import java.util.concurrent.TimeUnit;
  * The receiver's window of one stream. A sender sends one window in each round trip, so Aeron's fixed window would make
  * a far stream slow. A near stream keeps that window. For a far one, this class
  * <ul>
- *   <li><b>grows</b> the window after each round that has used it: to twice its length at first, later by an eighth. A
- *   round is the transfer of one window.</li>
+ *   <li><b>grows</b> the window after each round that has used it: to twice its length at first, later by a sixteenth.
+ *   A round is the transfer of one window.</li>
  *   <li><b>shrinks</b> it after a round that has lost more than 3 percent, as a full queue on the way does. Less loss
- *   is the link's own, and a shorter window would not cure it.</li>
+ *   is the link's own, and a shorter window would not cure it. From then on it also shrinks a little while the
+ *   round trip shows a queue, because each loss stops the stream for a round trip.</li>
  *   <li><b>opens it in steps</b> that are spread over the round trip, because a whole window at once would overflow
  *   that queue.</li>
  *   <li><b>finds each gap</b> at once. Aeron asks only for the first one, and so repairs one in a round trip.</li>
@@ -60,6 +61,7 @@ public final class StreamWindow implements CongestionControl
     private long measuredNs;
     private long measuredPosition = -1;
     private long receivedPosition;
+    private long lastSampleNs;
     /** 0 for a near stream. */
     private long roundTripNs;
 
@@ -121,6 +123,7 @@ public final class StreamWindow implements CongestionControl
     public void onRttMeasurement(final long nowNs, final long rttNs, final InetSocketAddress source)
     {
         samplesNs[(int)(sampleCount++ % SAMPLES)] = rttNs;
+        lastSampleNs = rttNs;
         // The first sample comes from a start, when everything is slow.
         long shortestNs = sampleCount < 2 ? 0 : TimeUnit.SECONDS.toNanos(1);
         for (int i = 0; i < Math.min(sampleCount, SAMPLES); i++)
@@ -172,7 +175,7 @@ public final class StreamWindow implements CongestionControl
         return CongestionControl.packOutcome(toldLength, isDue);
     }
 
-    /** How much of its room the sender gets now. The steps are a quarter faster than one window in a round trip. */
+    /** How much of its room the sender gets now. The steps are a little faster than one window in a round trip. */
     private long step(final long room, final long nowNs)
     {
         final int stepLength = Math.max(MIN_STEP_LENGTH, length / STEPS);
@@ -182,7 +185,8 @@ public final class StreamWindow implements CongestionControl
         }
         // The thread may have slept for a millisecond or two.
         final long waitedNs = Math.min(nowNs - steppedNs, roundTripNs / 4 + FAR_NS / 2);
-        final long earned = Math.min(waitedNs * length * 5 / 4 / roundTripNs, Math.max(nearLength, length / 8));
+        final long earned = Math.min(waitedNs * (length + length / (isStarting ? 4 : 16)) / roundTripNs,
+            Math.max(nearLength, length / 8));
         if (earned < room)
         {
             sockets.comeBackSoon();
@@ -203,9 +207,13 @@ public final class StreamWindow implements CongestionControl
             length -= length / (isStarting ? 2 : 4);
             isStarting = false;
         }
+        else if (!isStarting && lastSampleNs - roundTripNs > FAR_NS)
+        {
+            length -= length / 16;
+        }
         else if (!isRecovering && nowNs - roundNs < BUSY_ROUND_TRIPS * roundTripNs)
         {
-            length += isStarting ? length : length / 8;
+            length += isStarting ? length : length / 16;
         }
         final long usefulLength = Math.min(Math.min(maxLength, socketLength), roundTripNs / NS_PER_BYTE);
         length = (int)Math.max(nearLength, Math.min(length, usefulLength));

@@ -85,6 +85,9 @@ class StreamWindowTest
         window.onData(1, MIB, MTU);
         run(100, 200);
         assertTrue(toldLength < 3 * MIB, "the window " + toldLength);
+        final int length = toldLength;
+        run(110, 1000);
+        assertTrue(toldLength < length, "a queue of 10 ms, and the window " + toldLength);
     }
 
     @Test
