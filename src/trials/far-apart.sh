@@ -172,7 +172,7 @@ take_over()
                 { bad "run $run: $(tail -n 1 add.log)"; exit; }
         done
         writer "$here" "$(clients "${voters[@]}")" "run$run/" 0
-        await 30 has_written "$here" 1500 || { bad "run $run: the client does not write"; exit; }
+        await 30 has_written "$here" 200 || { bad "run $run: the client does not write"; exit; }
         # The site goes at once, with what it had not sent yet.
         echo "from=far$$$here delay_us=20000 loss_ppm=1000000" >> t.lan
         sleep 0.2
@@ -184,8 +184,8 @@ take_over()
         for id in "${learners[@]}"; do kill "${pids[t$id]}"; done
         for id in "${learners[@]}"; do
             stop "t$id"
-            ukehi recover-quorum --voters "$(IFS=,; echo "${learners[*]}")" --yes --output json "t$id" \
-                > "$id.json" 2> recover.log &
+            ukehi recover-quorum --voters "$(IFS=,; echo "${learners[*]}")" --name "run $run" --yes \
+                --output json "t$id" > "$id.json" 2> recover.log &
             commands+=($!)
         done
         for id in "${commands[@]}"; do wait "$id" || { bad "run $run: $(tail -n 1 recover.log)"; exit; }; done

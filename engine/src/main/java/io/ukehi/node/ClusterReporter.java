@@ -114,7 +114,7 @@ final class ClusterReporter implements ClusterListener
             TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s after its start at the latest (ukehi.witness.timeout)" :
             "Its data directory is new, a copy or recovered with --voters, or ukehi.witness.required is set. Start " +
             "all members. If one is lost or stays doubtful itself, remove that setting and see " +
-            "\"ukehi recover-quorum\""));
+            "\"ukehi recover-quorum\"; after --voters, repeat that without the lost member"));
     }
 
     @Override

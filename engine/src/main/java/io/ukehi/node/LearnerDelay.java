@@ -4,8 +4,8 @@ package io.ukehi.node;
  * How far the slowest learner is behind its leader, in time. A site that takes over loses the commands of that time.
  * <p>
  * The leader marks the end of its log, and marks it again when all learners have reached the mark. So the delay is
- * never too short, and at most twice too long while the learners keep their distance. Times are monotonic, in
- * nanoseconds. Duty-cycle thread.
+ * at most twice too long while the learners keep their distance. It counts from the leader's election at most, because
+ * a new leader knows nothing of a silent learner's log. Times are monotonic, in nanoseconds. Duty-cycle thread.
  */
 final class LearnerDelay
 {

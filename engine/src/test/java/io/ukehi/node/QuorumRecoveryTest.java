@@ -9,17 +9,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.offline.QuorumRecovery;
+import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** A cluster of three of which two are given up, and come back all the same. */
 @Tag("aeron")
@@ -160,6 +164,29 @@ class QuorumRecoveryTest
             cluster.stop(1);
             recover(1);
             assertEquals("value", TestCluster.get(startAlone(cluster), "key"));
+        }
+    }
+
+    @Test
+    void shouldGiveAllGroupsOneIncarnation() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1);
+            UkehiGroups groups = UkehiGroups.launch(id -> cluster.context(1).groups(2)))
+        {
+            for (final UkehiNode group : List.of(groups.group(0), groups.group(1)))
+            {
+                TestCluster.await(() -> NodeRole.LEADER == group.role());
+                TestCluster.put(group, "key", "value");
+            }
+        }
+        final Path data = directory.resolve("node-1");
+        assertEquals(0, new CommandLine(new RecoverQuorumCommand()).setCaseInsensitiveEnumValuesAllowed(true)
+            .execute("--alone", "--yes", data.toString()));
+        try (FileStorage first = FileStorage.open(data.resolve("group-0"));
+            FileStorage second = FileStorage.open(data.resolve("group-1")))
+        {
+            assertNotEquals(0, IdentityFile.incarnation(first));
+            assertEquals(IdentityFile.incarnation(first), IdentityFile.incarnation(second));
         }
     }
 

@@ -3,25 +3,25 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.offline.QuorumRecovery;
-import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.records.ClusterFile;
+import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
-import io.ukehi.log.StorageException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Member 1 is the first site. Its learners 2, 3 and 4 are stopped one after the other, so their logs differ. */
 @Tag("aeron")
@@ -66,12 +66,20 @@ class SecondSiteTest
         return FileStorage.open(directory.resolve("node-" + id));
     }
 
-    private QuorumRecovery.Result recover(final int id, final int... voters)
+    private int run(final int id, final String... options)
     {
+        return new CommandLine(new RecoverQuorumCommand()).setCaseInsensitiveEnumValuesAllowed(true).execute(
+            Stream.concat(Stream.of("--yes", directory.resolve("node-" + id).toString()), Stream.of(options))
+            .toArray(String[]::new));
+    }
+
+    /** Returns the incarnation. */
+    private long recover(final int id, final String voters, final String name)
+    {
+        assertEquals(0, run(id, "--voters", voters, "--name", name));
         try (FileStorage storage = open(id))
         {
-            return QuorumRecovery.recover(
-                directory.resolve("node-" + id), storage, WalReader.inspect(storage).identity(), voters);
+            return IdentityFile.incarnation(storage);
         }
     }
 
@@ -88,16 +96,17 @@ class SecondSiteTest
     void shouldGoOnWithTheMostCompleteLogAndWithoutTheOldSite() throws Exception
     {
         // A mistake and a repetition must not let the shortest log win.
-        final long mistaken = recover(2, 2, 3).incarnation();
-        assertEquals(recover(2, 2, 3, 4), recover(2, 2, 3, 4));
-        incarnation = recover(3, 2, 3, 4).incarnation();
+        final long mistaken = recover(2, "2,3", "today");
+        assertEquals(recover(2, "2,3,4", "today"), recover(2, "4, 3, 2,", " today"));
+        incarnation = recover(3, "2,3,4", "today");
+        assertEquals(1, run(3), "without --voters it would stop waiting for member 4");
         assertNotEquals(mistaken, incarnation);
         cluster.start(2);
         cluster.start(3);
         Thread.sleep(1_200);
         assertEquals(-1, cluster.node(2).leaderId(), "a majority waits for the last voter");
 
-        assertEquals(incarnation, recover(4, 2, 3, 4).incarnation());
+        assertEquals(incarnation, recover(4, "2,3,4", "today"));
         cluster.start(4);
         final UkehiNode leader = cluster.awaitLeader();
         assertEquals(2000, TestCluster.get(leader, "key4").length());
@@ -120,17 +129,38 @@ class SecondSiteTest
         {
             assertEquals(identity, identityOf(id));
         }
+        assertEquals(incarnation, recover(2, "2,3,4", "today"));
+        assertEquals(identity, identityOf(2), "a repetition after the beginning changes nothing");
+        assertNotEquals(incarnation, recover(2, "2,3,4", "tomorrow"));
     }
 
     @Test
     void shouldChangeNothingWhenTheVotersAreWrong()
     {
-        assertThrows(StorageException.class, () -> recover(2, 3, 4));
-        assertThrows(StorageException.class, () -> recover(2, 2, 9));
+        assertEquals(1, run(2, "--voters", "3,4", "--name", "today"));
+        assertEquals(1, run(2, "--voters", "2,9", "--name", "today"));
+        assertEquals(1, run(2, "--voters", "2,3"));
         try (FileStorage storage = open(2))
         {
             assertEquals(0, IdentityFile.incarnation(storage));
         }
         assertNotEquals(0, identityOf(2));
+    }
+
+    /** As a restored member that has received no entry of the others' leader. */
+    @Test
+    void shouldLeaveOutTermsAfterTheStoredOne()
+    {
+        final long term = 1 << 20;
+        try (FileStorage storage = open(2); HardStateFile file = HardStateFile.open(storage))
+        {
+            file.store(term, 0);
+        }
+        assertEquals(0, run(2, "--alone"));
+        assertEquals(0, run(2, "--alone"));
+        try (FileStorage storage = open(2); HardStateFile file = HardStateFile.open(storage))
+        {
+            assertEquals(2 * term, file.term());
+        }
     }
 }

@@ -43,7 +43,7 @@ public final class MemberReaddressing
     public static MemberReaddressing prepare(
         final Path directory, final FileStorage storage, final IdentityFile.Identity owner, final String members)
     {
-        final LogEnd end = LogEnd.read(directory, storage, owner);
+        final LogEnd end = LogEnd.read(directory, storage, owner, 0);
         final Configuration newest = end.members();
         if (null == newest)
         {

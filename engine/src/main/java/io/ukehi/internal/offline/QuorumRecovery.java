@@ -44,8 +44,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the logs keep their order of being up to date. Each member then waits for all the others as its witnesses, so the
  * most complete log wins the election. Its leader replaces the other entries, and draws a new identity.
  * <p>
- * <b>The incarnation</b> of several voters follows from the old identity and the voters. So members that were given
- * different voters do not hear each other.
+ * <b>The incarnation</b> of several voters follows from the voters, the old identity, and the operator's name for this
+ * recovery. So a member does not hear those that were given other voters, or that come from an earlier recovery.
  * <p>
  * <b>After a crash</b> the command can be repeated. The first step moves the directory to a random incarnation, in
  * which neither the old members nor the new ones hear it, and the last step to that of the new voters. A repetition
@@ -71,16 +71,26 @@ public final class QuorumRecovery
     {
     }
 
+    /** Makes the member of a directory the only voter, of a random incarnation. */
+    public static Result recover(final Path directory, final FileStorage storage, final IdentityFile.Identity owner)
+    {
+        return recover(directory, storage, owner, randomIncarnation(), owner.memberId());
+    }
+
     /**
      * Makes the member of a directory one of the new voters.
      *
      * @param directory data directory, which {@code storage} has opened.
      * @param owner     owner of the directory.
-     * @param voters    ids of the new voters, rising; none for this member alone.
+     * @param voters    ids of the new voters, rising.
      * @throws StorageException if the directory does not name these members, or cannot be written.
      */
-    public static Result recover(
-        final Path directory, final FileStorage storage, final IdentityFile.Identity owner, final int... voters)
+    static Result recover(
+        final Path directory,
+        final FileStorage storage,
+        final IdentityFile.Identity owner,
+        final long incarnation,
+        final int... voters)
     {
         final SnapshotStore snapshots = snapshotsOf(directory, owner);
         final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
@@ -104,16 +114,14 @@ public final class QuorumRecovery
                 last > Math.max(log.recovery().commitIndex(), null == snapshot ? 0 : snapshot.index());
             final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
             final Configuration after = next(before, owner.memberId(), voters);
-            final boolean isAlone = 1 == after.voters().length;
 
-            final long random = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-            IdentityFile.incarnation(storage, random);
+            IdentityFile.incarnation(storage, randomIncarnation());
             try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
             {
                 cluster.identity(0);
                 cluster.onOrigin(Origin.of(directory));
                 // A copy waits for all other voters.
-                cluster.isCopy(!isAlone);
+                cluster.isCopy(voters.length > 1);
                 doubt.clear();
             }
             if (isRepeated)
@@ -121,12 +129,13 @@ public final class QuorumRecovery
                 log.truncateFrom(last);
             }
             final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
-            if (term > hardState.term())
+            if (!isRepeated)
             {
-                hardState.store(term, owner.memberId());
+                // The lost members may have led in the stored term without an entry reaching this log.
+                hardState.store(
+                    Math.max(hardState.term(), log.lastTerm()) + ClusterRestore.SKIPPED_TERMS, owner.memberId());
             }
             final long index = append(log, term, after);
-            final long incarnation = isAlone ? random : incarnationOf(before.identity(), voters);
             IdentityFile.incarnation(storage, incarnation);
             return new Result(incarnation, before, index, term);
         }
@@ -138,10 +147,27 @@ public final class QuorumRecovery
         return term - termBefore == ClusterRestore.SKIPPED_TERMS;
     }
 
-    private static long incarnationOf(final long identity, final int[] voters)
+    static long randomIncarnation()
     {
-        final byte[] name = (identity + Arrays.toString(voters)).getBytes(StandardCharsets.US_ASCII);
-        return UUID.nameUUIDFromBytes(name).getMostSignificantBits() >>> 1 | 1;
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+
+    /** The upper half does not depend on the identity, so that {@link #isOf} still knows it when that has changed. */
+    static long incarnationOf(final String name, final int[] voters, final long identity)
+    {
+        return (hash(name + Arrays.toString(voters)) << Integer.SIZE | hash(name + "/" + identity) | 1) &
+            Long.MAX_VALUE;
+    }
+
+    /** Whether an incarnation comes from the recovery with this name and these voters. */
+    static boolean isOf(final long incarnation, final String name, final int[] voters)
+    {
+        return incarnation >>> Integer.SIZE == incarnationOf(name, voters, 0) >>> Integer.SIZE;
+    }
+
+    private static long hash(final String text)
+    {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits() >>> Integer.SIZE;
     }
 
     /** What an operator who compares the members' last entries must know, if a snapshot is ahead of the log. */
@@ -167,7 +193,7 @@ public final class QuorumRecovery
                 " among the members: no leader has ever reached it");
         }
         Configuration next = Configuration.NONE;
-        for (final int id : 0 == voters.length ? new int[]{memberId} : voters)
+        for (final int id : voters)
         {
             if (!before.isMember(id))
             {

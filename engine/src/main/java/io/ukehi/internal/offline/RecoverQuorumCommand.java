@@ -7,11 +7,15 @@ import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,22 +50,77 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             "each, and start them. They wait for each other, and go on with the most complete of their logs.")
     private String[] voters;
 
+    @Option(
+        names = "--name",
+        paramLabel = "TEXT",
+        description = "Needed with several voters: a name that no earlier recovery or drill has had, such as the " +
+            "date and time. Give each of them the same.")
+    private String name = "";
+
+    /** One group of the member, and what its log ends with. */
+    private record Group(Path directory, FileStorage storage, WalReport report, LogEnd found)
+    {
+        static Group of(final Path directory, final FileStorage storage)
+        {
+            final WalReport report = WalReader.inspect(storage);
+            if (null == report.identity())
+            {
+                throw new IllegalStateException(
+                    "the file \"" + IdentityFile.FILE_NAME + "\" in " + directory + " is missing or damaged");
+            }
+            return new Group(directory, storage, report, LogEnd.read(
+                directory, storage, report.identity(), null == report.mark() ? 0 : report.mark().commitIndex()));
+        }
+
+        /** Whether the member waits for the other voters of a recovery. */
+        boolean isRecovering()
+        {
+            return null != found.beforeRecovery();
+        }
+
+        LogEnd end()
+        {
+            return isRecovering() ? found.beforeRecovery() : found;
+        }
+
+        /** Of the last committed entry; null if it has none. */
+        String time()
+        {
+            final long timeNs = end().committed().timeNs();
+            return 0 == timeNs ? null : Instant.EPOCH.plusNanos(timeNs).toString();
+        }
+    }
+
     @Override
     public Integer call() throws IOException
     {
         final int[] ids = voterIds();
         try (FileStorage storage = member.open())
         {
-            final WalReport report = WalReader.inspect(storage);
+            final IdentityFile.Identity owner = IdentityFile.inspect(storage, new ArrayList<>());
+            final int groupCount = null == owner ? 0 : -owner.groupId();
             if (isAlone || ids.length > 0)
             {
-                return takeOver(storage, report, ids);
+                return groupCount > 0 ?
+                    takeOver(groupCount, ids) : takeOver(List.of(Group.of(member.directory(), storage)), ids);
             }
+            if (groupCount > 0)
+            {
+                throw new IllegalStateException(member.directory() + " holds " + groupCount + " groups: name the " +
+                    "directory of the doubtful one, such as " + member.directory().resolve("group-0"));
+            }
+            final WalReport report = WalReader.inspect(storage);
             if (0 == report.doubt().doubtfulTo() && !isCopy(storage))
             {
                 member.output().print(
                     member.directory() + ": the member is not in doubt; nothing to do", "isChanged", false);
                 return 0;
+            }
+            if (null != owner && Group.of(member.directory(), storage).isRecovering())
+            {
+                // A voter that comes later could have the most complete log, and overturn what the others commit.
+                throw new IllegalStateException("this member waits for all that --voters has named. If one is " +
+                    "lost, repeat --voters without it on the others");
             }
             explain(report);
             if (!member.isLossAgreedTo())
@@ -105,68 +164,117 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             throw new IllegalArgumentException("--voters takes 1 to " + Configuration.MAX_VOTERS +
                 " member ids, such as 4,5,6, and does not go with --alone");
         }
+        name = name.strip();
+        if (ids.size() > 1 && name.isEmpty())
+        {
+            throw new IllegalArgumentException("several voters need the same --name, which no earlier recovery or " +
+                "drill has had: for example the date and time");
+        }
         return ids.stream().mapToInt(Integer::parseInt).sorted().toArray();
     }
 
-    /** @param ids of the new voters; none for this member alone. */
-    private int takeOver(final FileStorage storage, final WalReport report, final int[] ids) throws IOException
+    private int takeOver(final int groupCount, final int[] ids) throws IOException
     {
-        if (null == report.identity())
+        final List<FileStorage> opened = new ArrayList<>();
+        try
         {
-            throw new IllegalStateException("the file \"" + IdentityFile.FILE_NAME + "\" in " + member.directory() +
-                " is damaged: use another member");
+            final List<Group> groups = new ArrayList<>();
+            for (int id = 0; id < groupCount; id++)
+            {
+                final Path directory = member.directory().resolve("group-" + id);
+                opened.add(FileStorage.open(directory));
+                groups.add(Group.of(directory, opened.getLast()));
+            }
+            return takeOver(groups, ids);
         }
-        final long commitIndex = null == report.mark() ? 0 : report.mark().commitIndex();
-        final LogEnd found = LogEnd.read(member.directory(), storage, report.identity());
-        final LogEnd end =
-            null == found.beforeRecovery() || commitIndex >= found.index() ? found : found.beforeRecovery();
-        if (ids.length > 1 && null != end.members() && !end.members().isJoint() &&
-            Arrays.equals(ids, end.members().voters()))
+        finally
         {
-            final long incarnation = IdentityFile.incarnation(storage);
-            member.output().print("these are the voters already, of incarnation " + incarnation + "; nothing to do",
+            CloseHelper.closeAll(opened);
+        }
+    }
+
+    /**
+     * All groups get one incarnation, because a node has one setting for it.
+     *
+     * @param given ids of the new voters; none for this member alone.
+     */
+    private int takeOver(final List<Group> groups, final int[] given) throws IOException
+    {
+        final Group first = groups.getFirst();
+        final int memberId = first.report.identity().memberId();
+        final int[] ids = 0 == given.length ? new int[]{memberId} : given;
+        final List<Group> open = groups.stream().filter(group -> !isDone(group, ids)).toList();
+        open.forEach(group -> QuorumRecovery.next(group.end().members(), memberId, ids));
+        final long incarnation = 1 == ids.length ? QuorumRecovery.randomIncarnation() :
+            open.contains(first) ? QuorumRecovery.incarnationOf(name, ids, first.end().members().identity()) :
+            IdentityFile.incarnation(first.storage);
+        if (open.isEmpty())
+        {
+            member.output().print("this recovery is done, with incarnation " + incarnation + "; nothing to do",
                 "isChanged", false, "incarnation", incarnation);
             return 0;
         }
-        final String newVoters =
-            Arrays.toString(QuorumRecovery.next(end.members(), report.identity().memberId(), ids).voters());
-        final long missingIndex = Math.min(commitIndex, end.index()) + 1;
-        final String time = 0 == end.timeNs() ? "an unknown time" : Instant.EPOCH.plusNanos(end.timeNs()).toString();
-        describe(report);
-        System.out.println("This member's log ends with entry " + end.index() + " of term " + end.term() +
-            ", written at " + time + ". Commands after that time may be missing. Entries before " + missingIndex +
-            " are known to be committed." +
-            (ids.length < 2 ? "" : " Of the new voters, the one with the highest term " +
-            "and, of these, the highest index decides what is missing."));
+        open.forEach(RecoverQuorumCommand::describeLoss);
         System.out.println("Keep all other members stopped: they could go on among themselves, and clients would " +
-            "see two clusters.");
+            "see two clusters. Restart the clients that have known them." + (1 == ids.length ? "" : " The new voters " +
+            "begin when all have had this command and have printed the same incarnation. The most complete of " +
+            "their logs goes on."));
         if (!member.isLossAgreedTo())
         {
             return 1;
         }
-        final QuorumRecovery.Result result =
-            QuorumRecovery.recover(member.directory(), storage, report.identity(), ids);
-        System.out.println("The members were " + result.before() + ". From this member's next start on, the voters " +
-            "are " + newVoters + "." + (ids.length < 2 ? "" : " They begin when all of them have had this command."));
-        member.output().print("Others join with ukehi.joining=true and ukehi.cluster.incarnation=" +
-            result.incarnation() + ", on empty data directories; then: ukehi members add", "isChanged", true,
-            "incarnation", result.incarnation(), "index", result.index(), "term", result.term(),
-            "lastIndex", end.index(), "lastTerm", end.term(), "lastTime", 0 == end.timeNs() ? null : time,
-            "missingFromIndex", missingIndex);
+        for (final Group group : open)
+        {
+            final IdentityFile.Identity owner = group.report.identity();
+            final QuorumRecovery.Result result =
+                QuorumRecovery.recover(group.directory, group.storage, owner, incarnation, ids);
+            member.output().print(group.directory + ": the members were " + result.before() + ". From the next " +
+                "start on, the voters are " + Arrays.toString(ids) + ".", "isChanged", true,
+                "incarnation", incarnation, "index", result.index(), "term", result.term(), "groupId", owner.groupId(),
+                "lastIndex", group.end().index(), "lastTerm", group.end().term(),
+                "missingFromIndex", group.end().committed().index() + 1, "missingFromTime", group.time());
+        }
+        System.out.println("Others join with ukehi.joining=true and ukehi.cluster.incarnation=" + incarnation +
+            ", on empty data directories; then: ukehi members add");
         return 0;
     }
 
-    private void describe(final WalReport report)
+    /** Whether the voters have already begun after this very recovery. */
+    private boolean isDone(final Group group, final int[] ids)
+    {
+        if (1 == ids.length || group.isRecovering() ||
+            !QuorumRecovery.isOf(IdentityFile.incarnation(group.storage), name, ids))
+        {
+            return false;
+        }
+        if (null == group.found.members() || !Arrays.equals(ids, group.found.members().voters()))
+        {
+            throw new IllegalStateException(group.directory + " has already had a recovery named \"" + name +
+                "\". If that is the present one, start the member. Otherwise choose another --name");
+        }
+        return true;
+    }
+
+    private static void describeLoss(final Group group)
+    {
+        describe(group.directory, group.report);
+        final LogEnd end = group.end();
+        System.out.println("Commands may be missing from entry " + (end.committed().index() + 1) + " on, that is " +
+            "after " + Objects.requireNonNullElse(group.time(), "an unknown time") + ". The log in " +
+            group.directory + " ends with entry " + end.index() + " of term " + end.term() + ".");
+    }
+
+    private static void describe(final Path directory, final WalReport report)
     {
         WalText.state(report, System.out);
         WalText.faults(report, System.out);
-        QuorumRecovery.snapshotAhead(member.directory(), report).ifPresent(System.out::println);
+        QuorumRecovery.snapshotAhead(directory, report).ifPresent(System.out::println);
         System.out.println();
     }
 
     private void explain(final WalReport report)
     {
-        describe(report);
+        describe(member.directory(), report);
         final long doubtfulTo = report.doubt().doubtfulTo();
         // A copy that waits for witnesses has no record of a doubt.
         final boolean isUnbounded = DoubtFile.UNBOUNDED == doubtfulTo || 0 == doubtfulTo;
