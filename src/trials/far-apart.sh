@@ -153,6 +153,9 @@ elections()
     done
 }
 
+# A new learner acknowledges nothing before it has caught up.
+have_learned() { [ "$(on "$1" members -e "$2" | grep -cE ' learner +[1-9]')" = 3 ]; }
+
 # The sites take turns, so each run but the first begins with the way back.
 take_over()
 {
@@ -171,6 +174,7 @@ take_over()
             on "$here" members add --learner "$(members "$id")" -e "$(clients "${voters[@]}")" > add.log 2>&1 ||
                 { bad "run $run: $(tail -n 1 add.log)"; exit; }
         done
+        await 30 have_learned "$here" "$(clients "${voters[@]}")" || { bad "run $run: a learner is behind"; exit; }
         writer "$here" "$(clients "${voters[@]}")" "run$run/" 0
         await 30 has_written "$here" 200 || { bad "run $run: the client does not write"; exit; }
         # The site goes at once, with what it had not sent yet.
@@ -185,10 +189,10 @@ take_over()
         for id in "${learners[@]}"; do
             stop "t$id"
             ukehi recover-quorum --voters "$(IFS=,; echo "${learners[*]}")" --name "run $run" --yes \
-                --output json "t$id" > "$id.json" 2> recover.log &
+                --output json "t$id" > "$id.json" 2> "recover$id.log" &
             commands+=($!)
         done
-        for id in "${commands[@]}"; do wait "$id" || { bad "run $run: $(tail -n 1 recover.log)"; exit; }; done
+        for id in "${commands[@]}"; do wait "$id" || { bad "run $run: $(grep -hE '^ukehi|Exception' recover*.log)"; exit; }; done
         for id in "${learners[@]}"; do node t "$id" "$(members "${learners[@]}")"; done
         on "$there" put "first$run" value --timeout 30 -e "$(clients "${learners[@]}")" > put.log 2>&1 ||
             { bad "run $run: $(tail -n 1 put.log)"; exit; }
