@@ -31,6 +31,7 @@
         <menu name="Operate">
             <item name="Sizing" href="sizing.html"/>
             <item name="Deployment" href="deploy.html"/>
+            <item name="Security" href="security.html"/>
             <item name="Monitoring" href="monitoring.html"/>
             <item name="Membership" href="membership.html"/>
             <item name="Members far apart" href="far-apart.html"/>

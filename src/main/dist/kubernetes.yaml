@@ -53,6 +53,10 @@ spec:
             - name: UKEHI_MEMBERS
               value: 1=ukehi-0.ukehi:9001:9101,2=ukehi-1.ukehi:9001:9101,3=ukehi-2.ukehi:9001:9101
             - {name: UKEHI_HTTP_ENDPOINT, value: 0.0.0.0}
+            # Security. Make the secret first, and allow TCP to 9001 and 9101. Pods take a renewed one without a restart.
+            #   ukehi certificates pki ukehi:member ops:admin
+            #   kubectl create secret generic ukehi --from-file=pki/ukehi
+            # - {name: UKEHI_SECURITY_DIR, value: /etc/ukehi/security}
           ports:
             - {name: peers, containerPort: 9001, protocol: UDP}
             - {name: http, containerPort: 9101, protocol: TCP}
@@ -66,9 +70,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/ukehi}
             - {name: shm, mountPath: /dev/shm}
+            - {name: security, mountPath: /etc/ukehi/security, readOnly: true}
       volumes:
         # Containers have 64 MiB of shared memory by default, which is too little. It counts as the container's memory.
         - {name: shm, emptyDir: {medium: Memory, sizeLimit: 512Mi}}
+        - {name: security, secret: {secretName: ukehi, optional: true, defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 20Gi}}}

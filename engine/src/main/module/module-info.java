@@ -30,7 +30,6 @@ module io.ukehi
     exports io.ukehi.testkit;
 
     opens io.ukehi.cli to info.picocli;
-    opens io.ukehi.internal.doctor to info.picocli;
     opens io.ukehi.internal.offline to info.picocli;
     opens io.ukehi.internal.options to info.picocli;
     opens io.ukehi.internal.store to info.picocli;

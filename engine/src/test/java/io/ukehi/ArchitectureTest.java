@@ -61,7 +61,7 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.records", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
-        "internal.doctor", "internal.options", "internal.store");
+        "internal.security", "internal.options", "internal.store");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -73,7 +73,7 @@ class ArchitectureTest
     private static final String[] THREADED = {
         packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("cli"), packageOf("internal.client"),
         packageOf("internal.http"), packageOf("internal.aeron"), packageOf("internal.trial"),
-        packageOf("internal.options"), packageOf("internal.store")};
+        packageOf("internal.options"), packageOf("internal.store"), packageOf("internal.security")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         .importPackages(BASE);
@@ -93,8 +93,8 @@ class ArchitectureTest
         "internal.raft,         'raft',                                                  'agrona'",
         "internal.consensus,    'fencing raft internal.raft',                            'agrona'",
         "internal.statemachine, 'raft statemachine internal.raft codecs.entry',          'agrona'",
-        "internal.aeron,        '',                                                      'agrona aeron'",
-        "internal.transport,    'internal.aeron internal.raft codecs',                   'agrona aeron'",
+        "internal.aeron,        'statemachine internal.security',                        'agrona aeron'",
+        "internal.transport,    'statemachine internal.aeron internal.raft codecs',      'agrona aeron'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.records internal.log " +
             "internal.snapshot internal.raft internal.consensus internal.statemachine " +
             "codecs.client codecs.entry', " +
@@ -105,7 +105,7 @@ class ArchitectureTest
         "internal.store,        'client codecs.client kv push statemachine tap internal.options internal.http', " +
             "'agrona picocli json'",
         "internal.offline,      'fencing log internal',                                  'agrona picocli'",
-        "internal.doctor,       'node kv internal',                                      'picocli management'",
+        "internal.security,     'statemachine',                                          'agrona tls'",
         "internal.trial,        'check client codecs.client kv log internal',            'agrona histogram'",
         "push,                  '',                                                      'agrona'",
         "internal.client,       'push codecs.client internal.aeron',                     'agrona aeron'",
@@ -138,9 +138,9 @@ class ArchitectureTest
         {
             packages.add("io.prometheus..");
         }
-        if (libraries.contains("management"))
+        if (libraries.contains("tls"))
         {
-            packages.add("com.sun.management..");
+            packages.addAll(List.of("javax.crypto..", "javax.net..", "javax.security.auth.."));
         }
         if (libraries.contains("histogram"))
         {
@@ -279,7 +279,7 @@ class ArchitectureTest
     {
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
-            packageOf("internal.doctor"), packageOf("internal.aeron"), packageOf("internal.http"),
+            packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
             packageOf("internal.options"), packageOf("internal.offline"), packageOf("internal.store"),
             packageOf("internal.trial"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
@@ -304,7 +304,7 @@ class ArchitectureTest
     {
         // A guard is no part of a node: it lies with what it protects, and has a file of its own there.
         noClasses().that().resideOutsideOfPackages(
-            packageOf("node"), packageOf("cli"), packageOf("internal.doctor"), packageOf("internal.aeron"),
+            packageOf("node"), packageOf("cli"), packageOf("internal.security"), packageOf("internal.aeron"),
             packageOf("internal.http"), packageOf("internal.offline"), packageOf("internal.options"),
             packageOf("internal.storage"), packageOf("internal.trial"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")

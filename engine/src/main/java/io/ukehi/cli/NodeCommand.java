@@ -76,6 +76,11 @@ final class NodeCommand implements Callable<Integer>
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +
                 " takes clients at " + context.ownAddress().clientEndpoint() + ", " +
                 (1 == nodes.size() ? "log in " + data : nodes.size() + " groups, logs in " + data.getParent())));
+            if (Exposure.isOpen(context))
+            {
+                System.out.println(EventLine.of(
+                    EventLine.Level.WARN, "member " + context.memberId() + " has no security, so " + Exposure.WARNING));
+            }
             if (context.stateMachine().stateCapacity() < MIN_STORE_LENGTH)
             {
                 System.out.println(EventLine.of(EventLine.Level.WARN, "member " + context.memberId() +

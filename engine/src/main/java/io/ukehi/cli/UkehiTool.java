@@ -2,7 +2,6 @@ package io.ukehi.cli;
 
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.internal.doctor.DoctorCommand;
 import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.offline.RestoreCommand;
 import io.ukehi.internal.offline.WalCommand;
@@ -56,6 +55,7 @@ public final class UkehiTool
         COMMANDS.put("dev", DevCommand.class);
         COMMANDS.put("node", NodeCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
+        COMMANDS.put("certificates", CertificatesCommand.class);
         COMMANDS.put("status", StatusCommand.class);
         COMMANDS.put("top", TopCommand.class);
         COMMANDS.put("transfer", TransferCommand.class);

@@ -209,6 +209,10 @@ final class AsyncCalls
         {
             return end(command, null, Explanations.tooLarge(core, command.length));
         }
+        if (core.giveUpIfReadOnly())
+        {
+            return end(command, null, Explanations.readOnly());
+        }
         if (UkehiClient.TWO_CLUSTERS == id)
         {
             return end(command, null, new TwoClustersException(core.clusters.split()));

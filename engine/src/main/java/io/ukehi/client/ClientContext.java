@@ -178,6 +178,20 @@ public final class ClientContext
         return settings.get(DRIVER_INVOKER);
     }
 
+    public static final String SECURITY_DIR_PROP_NAME = "ukehi.client.security.dir";
+    static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
+
+    /** Turns security on: the directory with the client's certificate. The client then starts its own media driver. */
+    public ClientContext securityDirectoryName(final String value)
+    {
+        return set(SECURITY_DIR, value);
+    }
+
+    public String securityDirectoryName()
+    {
+        return settings.get(SECURITY_DIR);
+    }
+
     public static final String RESPONSE_CHANNEL_PROP_NAME = "ukehi.client.response.channel";
     public static final String RESPONSE_CHANNEL_DEFAULT = ResponseAddress.BY_ROUTE;
     static final Setting<String> RESPONSE_CHANNEL = ALL.text(RESPONSE_CHANNEL_PROP_NAME, RESPONSE_CHANNEL_DEFAULT);
@@ -442,6 +456,7 @@ public final class ClientContext
         settings.check(1 == groups() || groupId() < groups(), GROUP_ID,
             "less than " + GROUPS_PROP_NAME + " (" + groups() + ")", problems);
         concludeDriver(problems);
+        concludeSecurity(problems);
         settings.check(ResponseAddress.isRight(responseChannel()), RESPONSE_CHANNEL,
             "HOST, HOST:PORT or aeron:udp?endpoint=HOST:PORT, as the members reach it (port 0 picks one), or aeron:ipc",
             problems);
@@ -473,7 +488,7 @@ public final class ClientContext
     {
         final boolean hasDirectory = !Strings.isEmpty(aeronDirectoryName());
         needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !usesIpc() &&
-            (useDriverInvoker() || !ClientTransport.hasStandardDriver());
+            (useDriverInvoker() || isSecured() || !ClientTransport.hasStandardDriver());
         settings.check(embeddedDriver() || !useDriverInvoker(), DRIVER_INVOKER,
             "false without " + EMBEDDED_DRIVER_PROP_NAME, problems);
         if (null != aeron)
@@ -498,6 +513,21 @@ public final class ClientContext
         }
     }
 
+    private boolean isSecured()
+    {
+        return !Strings.isEmpty(securityDirectoryName());
+    }
+
+    private void concludeSecurity(final List<String> problems)
+    {
+        if (isSecured())
+        {
+            settings.check(embeddedDriver() && null == aeron, SECURITY_DIR, "unset where the client does not start " +
+                "its own media driver (" + EMBEDDED_DRIVER_PROP_NAME + "), since no other one would encrypt", problems);
+            AeronLink.checkSecurity(SECURITY_DIR_PROP_NAME, securityDirectoryName(), problems);
+        }
+    }
+
     private boolean usesIpc()
     {
         return members.stream().anyMatch(ClientEndpoint::isIpc) ||
@@ -508,7 +538,7 @@ public final class ClientContext
     {
         return new LinkSettings(aeron, embeddedDriver(), useDriverInvoker(), aeronDirectoryName(), errorHandler,
             idleStrategy, defaultIdleStrategy != idleStrategy, members, streamGroup(), responseChannel(),
-            responseStreamId(), termLength(), fragmentLimit());
+            responseStreamId(), termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }
 
     /** The members, after {@link #conclude()}. */

@@ -149,6 +149,18 @@ final class ClientCore implements ResponseHandler
         return isConnected() ? session.offer(buffer, offset, length) : absence();
     }
 
+    /** Whether the members give this client no session. Then it stops waiting for one, so that it can still read. */
+    boolean giveUpIfReadOnly()
+    {
+        final boolean isReadOnly = transport.isReadOnly();
+        if (isReadOnly)
+        {
+            isSessionWanted = session.isOpen();
+            transport.checkRole();
+        }
+        return isReadOnly;
+    }
+
     boolean isClosed()
     {
         return isClosed;

@@ -35,6 +35,12 @@ final class Explanations
             "no leader took the command" + within(ctx.messageTimeoutNs()) + ":" + absence(core));
     }
 
+    static UkehiClientException readOnly()
+    {
+        return new UkehiClientException("this client has the role read, and sessions and commands need the role " +
+            "write: give it another certificate, or open it with openForQueries");
+    }
+
     static UkehiClientException tooLarge(final ClientCore core, final int length)
     {
         return new CommandRejectedException(
@@ -94,7 +100,9 @@ final class Explanations
     /** What is known of each member, one line each. */
     static String members(final ClientCore core)
     {
-        return core.members.describe(member -> state(core, member)) + remedy(core.members.all());
+        final String keys = core.transport.keyProblems();
+        return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) +
+            (null == keys ? "" : keys);
     }
 
     private static String state(final ClientCore core, final Member member)

@@ -133,7 +133,9 @@ public final class UkehiClient implements AutoCloseable
         final UkehiClient client = open(ctx);
         try
         {
-            client.calls.awaitMembers(client.core::isConnected, ctx.connectTimeoutNs());
+            client.calls.awaitMembers(
+                () -> client.core.isConnected() || client.core.transport.isReadOnly(), ctx.connectTimeoutNs());
+            client.calls.checkMayWrite();
             return client;
         }
         catch (final Throwable ex)

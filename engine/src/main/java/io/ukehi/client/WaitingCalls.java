@@ -101,6 +101,14 @@ final class WaitingCalls
         }
     }
 
+    void checkMayWrite()
+    {
+        if (core.giveUpIfReadOnly())
+        {
+            throw Explanations.readOnly();
+        }
+    }
+
     /** Waits for something that the members' answers to a Connect bring about. */
     void awaitMembers(final BooleanSupplier isDone, final long timeoutNs)
     {
@@ -130,6 +138,7 @@ final class WaitingCalls
                 {
                     throw Explanations.tooLarge(core, length);
                 }
+                checkMayWrite();
                 core.checkUsable();
                 if (!turn(deadlineNs))
                 {

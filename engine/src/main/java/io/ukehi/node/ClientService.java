@@ -21,6 +21,7 @@ import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.ClientIdentity;
 
 /** Passes the requests of clients to the replica. Duty-cycle thread. */
 final class ClientService implements ClientHandler
@@ -121,9 +122,9 @@ final class ClientService implements ClientHandler
     }
 
     @Override
-    public ConnectCode onOpenSession(final long clientId)
+    public ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
     {
-        final long result = replica.gate().open(clientId);
+        final long result = replica.gate().open(clientId, identity);
         if (result >= 0)
         {
             return null;
@@ -137,6 +138,12 @@ final class ClientService implements ClientHandler
             case BACK_PRESSURED, STORAGE_FULL -> SESSION_LATER;
             default -> throw new IllegalStateException("no session is refused as " + Refusal.of(result));
         };
+    }
+
+    @Override
+    public ClientIdentity sessionOwner(final long clientId)
+    {
+        return replica.gate().ownerOf(clientId);
     }
 
     @Override

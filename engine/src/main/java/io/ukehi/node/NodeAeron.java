@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.aeron.Aeron;
 import io.aeron.logbuffer.FragmentHandler;
 import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.FileDescriptors;
 import io.ukehi.internal.aeron.NetworkException;
@@ -39,6 +40,8 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private final FileDescriptors descriptors;
     private final DropCounters drops;
     private final NanoClock clock;
+    /** Null with security off. Set before the node listens. */
+    DriverSecurity security;
     private Aeron aeron;
     private AeronPeers peers;
     private ClientGateway gateway;
@@ -103,7 +106,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         gatewayConfig.roomToOpen = descriptors::take;
         try
         {
-            gateway = new ClientGateway(aeron, gatewayConfig, drops);
+            gateway = new ClientGateway(aeron, gatewayConfig, drops, security);
         }
         catch (final RuntimeException ex)
         {

@@ -17,6 +17,7 @@ import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.raft.Role;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
@@ -53,6 +54,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final NodeCounters counters;
     private final ErrorLog errors;
     private final DropCounters drops;
+    private final LongSupplier droppedDatagrams;
     private final EmbeddedCommands commands;
     private final EmbeddedRequests requests;
     final ReplicaEvents events;
@@ -89,6 +91,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters = parts.counters;
         errors = parts.errors;
         drops = parts.drops;
+        droppedDatagrams = parts::droppedDatagramCount;
         commands = parts.commands;
         requests = parts.requests;
     }
@@ -294,7 +297,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());
         counters.set(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
         counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
-        counters.set(NodeCounters.Kind.DROP_COUNT, drops.total() + events.refusedCount + clients.refusedCount());
+        counters.set(NodeCounters.Kind.DROP_COUNT,
+            drops.total() + droppedDatagrams.getAsLong() + events.refusedCount + clients.refusedCount());
         counters.set(NodeCounters.Kind.SESSION_COUNT, gateway.sessionCount());
         counters.set(NodeCounters.Kind.REPEAT_COUNT, replica.gate().repeatCount());
         counters.set(NodeCounters.Kind.REFUSED_CLIENT_COUNT, gateway.refusedCount());

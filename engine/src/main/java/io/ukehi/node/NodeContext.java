@@ -12,6 +12,7 @@ import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.SettingsFile;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
@@ -1101,6 +1102,39 @@ public final class NodeContext
         return settings.get(HTTP_TOKEN);
     }
 
+    public static final String SECURITY_DIR_PROP_NAME = "ukehi.security.dir";
+    static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
+
+    /** Turns security on: the directory with the member's certificate. */
+    public NodeContext securityDirectoryName(final String value)
+    {
+        return set(SECURITY_DIR, value);
+    }
+
+    public String securityDirectoryName()
+    {
+        return settings.get(SECURITY_DIR);
+    }
+
+    boolean isSecured()
+    {
+        return !Strings.isEmpty(securityDirectoryName());
+    }
+
+    public static final String SECURITY_PLAIN_PROP_NAME = "ukehi.security.plain";
+    static final Setting<Boolean> SECURITY_PLAIN = ALL.flag(SECURITY_PLAIN_PROP_NAME, false);
+
+    /** While security is switched on or off: the member also talks to those without it. This protects nothing. */
+    public NodeContext securityPlain(final boolean value)
+    {
+        return set(SECURITY_PLAIN, value);
+    }
+
+    public boolean securityPlain()
+    {
+        return settings.get(SECURITY_PLAIN);
+    }
+
     /**
      * Term length of the streams of entries, unless longer commands need more. It holds a window of 2 MiB. Aeron writes
      * to the terms in turn, so longer terms would use the processor's caches less well.
@@ -1252,6 +1286,12 @@ public final class NodeContext
 
     private void concludeDriver(final List<String> problems)
     {
+        if (isSecured())
+        {
+            settings.check(DriverMode.EXTERNAL != driverMode(), SECURITY_DIR,
+                "unset where " + DRIVER_MODE_PROP_NAME + " is EXTERNAL, since that driver would not encrypt", problems);
+            DriverSecurity.check(SECURITY_DIR_PROP_NAME, securityDirectoryName(), true, problems);
+        }
         if (DriverMode.EXTERNAL == driverMode())
         {
             settings.check(!Strings.isEmpty(aeronDirectoryName()), AERON_DIR,

@@ -10,6 +10,7 @@ import io.ukehi.internal.HelperIdle;
 import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.Sleeper;
 import io.ukehi.internal.Stage;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
@@ -90,6 +91,9 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
     volatile NodeAgent agent;
     private HttpEndpoint http;
+    private final SharedDriver shared;
+    /** Null with security off, and for all groups but the first, so that a datagram is counted once. */
+    private DriverSecurity security;
     private AgentRunner flusherRunner;
     private AgentRunner snapshotRunner;
     private AgentRunner agentRunner;
@@ -107,6 +111,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     NodeParts(final NodeContext context, final SharedDriver shared)
     {
         this.context = context;
+        this.shared = shared;
         this.errors = new ErrorLog(error ->
         {
             events.add(EventLine.Level.ERROR, EventLine.describe(error));
@@ -144,8 +149,12 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         final boolean isInterrupted = Thread.interrupted();
         try
         {
-            // Several groups have one endpoint.
-            http = context.groups() > 1 ? null : ServedNode.open(context, new ServedNode(context, this), errors);
+            // Several groups have one driver with its security, and one endpoint.
+            aeron.security = null == shared ? NodeSecurity.open(context, errors) : shared.security;
+            security = null == shared || 0 == context.groupId() ? aeron.security : null;
+            driver.securedBy(aeron.security);
+            http = context.groups() > 1 ?
+                null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
             open();
             wire();
@@ -341,9 +350,16 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         final Map<String, Long> counts = new TreeMap<>();
         for (final DropReason reason : DropReason.values())
         {
-            counts.put(reason.name().toLowerCase(Locale.ROOT), dropCounts.get(reason.ordinal()));
+            counts.put(reason.name().toLowerCase(Locale.ROOT), dropCounts.get(reason.ordinal()) +
+                (null == security ? 0 : security.dropCount(reason)));
         }
         return counts;
+    }
+
+    /** Datagrams that security has dropped. Any thread. */
+    long droppedDatagramCount()
+    {
+        return null == security ? 0 : security.dropCount();
     }
 
     @Override
@@ -376,7 +392,8 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
         CloseHelper.closeAll(
             errors, () -> HelperIdle.end(snapshotRunner), () -> HelperIdle.end(flusherRunner),
-            () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper);
+            () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
+            null == shared ? security : null);
     }
 
     /** A leader that stops in order hands over leadership first. */

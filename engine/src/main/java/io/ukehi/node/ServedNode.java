@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.http.DirectorySpace;
 import io.ukehi.internal.http.HttpAccess;
@@ -18,6 +19,7 @@ import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,10 +115,12 @@ final class ServedNode implements ServedMember
      * Opens the endpoint that the settings name. The node runs without it if its port is taken: it must not fail
      * because nobody can watch it.
      *
-     * @param member to serve: a node, or all groups.
+     * @param member   to serve: a node, or all groups.
+     * @param security null if it is off. It may have the port already.
      * @return null if there is none.
      */
-    static HttpEndpoint open(final NodeContext context, final ServedMember member, final ErrorLog errors)
+    static HttpEndpoint open(
+        final NodeContext context, final ServedMember member, final DriverSecurity security, final ErrorLog errors)
     {
         if (!context.isHttpOn())
         {
@@ -126,10 +130,18 @@ final class ServedNode implements ServedMember
             HttpAddress.parse(context.httpEndpoint(), context.own().clientPort());
         try
         {
-            return new HttpEndpoint(
-                address, member,
+            final boolean isShared =
+                null != security && NodeSecurity.isShared(address, security.clientPort().address());
+            final InetAddress loopback = InetAddress.getLoopbackAddress();
+            final HttpEndpoint endpoint = new HttpEndpoint(
+                address, isShared ? new InetSocketAddress(loopback, 0) : address, member,
                 HttpAccess.of(HttpToken.read(context.httpToken(), new ArrayList<>()), context.httpHosts()),
                 "ukehi-node-" + context.memberId() + "-http");
+            if (isShared)
+            {
+                security.clientPort().passOn(address.getAddress(), new InetSocketAddress(loopback, endpoint.port()));
+            }
+            return endpoint;
         }
         catch (final IOException ex)
         {

@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.NodeThread;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
@@ -52,6 +53,7 @@ public final class UkehiGroups implements AutoCloseable
     /** Of the directory that holds those of the groups; null with one group. */
     private FileStorage storage;
     private SharedDriver driver;
+    private DriverSecurity security;
     private HttpEndpoint http;
 
     private UkehiGroups(final NodeContext[] contexts)
@@ -128,8 +130,9 @@ public final class UkehiGroups implements AutoCloseable
         }
         if (DriverMode.EXTERNAL != first.driverMode())
         {
+            security = NodeSecurity.open(first, errors);
             driver = new SharedDriver(first.driverSettings(), contexts.length, first.peersContext().lengthPerPeer(),
-                NodeParts.isWaiting(first), errors, SystemNanoClock.INSTANCE);
+                NodeParts.isWaiting(first), security, errors, SystemNanoClock.INSTANCE);
         }
         final List<ServedMember> served = new ArrayList<>();
         for (int id = 0; id < contexts.length; id++)
@@ -137,7 +140,7 @@ public final class UkehiGroups implements AutoCloseable
             parts[id] = new NodeParts(contexts[id], driver);
             served.add(new ServedNode(contexts[id], parts[id]));
         }
-        http = ServedNode.open(first, new ServedGroups(served), errors);
+        http = ServedNode.open(first, new ServedGroups(served), security, errors);
         atOnce(id -> nodes[id] = new UkehiNode(contexts[id], parts[id].launch()));
     }
 
@@ -233,7 +236,8 @@ public final class UkehiGroups implements AutoCloseable
     private synchronized void release()
     {
         CloseHelper.closeAll(errors, parts);
-        CloseHelper.closeAll(errors, http, driver, storage);
+        CloseHelper.closeAll(errors, http, driver, security, storage);
+        security = null;
         http = null;
         driver = null;
         storage = null;

@@ -40,6 +40,16 @@ public interface CommandHeader
     /** The sender: a client's session (greater than 0), or the embedding program (less than 0); 0 if unknown. */
     long sessionId();
 
+    /**
+     * The name and role with which the sender has opened its session; the same on every member. Null for a client
+     * without a certificate, a session that was opened with {@code ukehi.security.plain}, the embedding program, a
+     * timer, and in a {@link io.ukehi.tap.LogSubscriber}.
+     */
+    default ClientIdentity client()
+    {
+        return null;
+    }
+
     /** The sender's number of the command: in a client's session 1, 2, 3, and so on without gaps. */
     long correlationId();
 }

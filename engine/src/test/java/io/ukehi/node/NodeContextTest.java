@@ -334,6 +334,7 @@ class NodeContextTest
         {
             case "dataDir" -> "dataDirectoryName";
             case "aeronDir" -> "aeronDirectoryName";
+            case "securityDir" -> "securityDirectoryName";
             case "idleStrategy" -> "idleStrategyName";
             case "electionTimeoutMin", "electionTimeoutMax", "heartbeatInterval", "sessionTimeout", "readLeaseMargin",
                 "bootstrapTimeout", "demotionTimeout", "repairTimeout", "slowDiskThreshold", "slowDiskTimeout",

@@ -41,6 +41,7 @@ public final class ClientDriver implements AutoCloseable
     /** Null before the launch and after {@link #stop()}. */
     private EmbeddedDriver driver;
     private boolean hasWork;
+    private DriverSecurity security;
 
     /** @param directoryName null for one that the client makes. */
     public ClientDriver(final String directoryName, final boolean isPolled)
@@ -55,6 +56,13 @@ public final class ClientDriver implements AutoCloseable
         this.isPolled = isPolled && !hasOtherSockets;
         this.tickNs = tickNs;
         driverSleeper = this.isPolled ? clientSleeper : new Sleeper();
+    }
+
+    /** Before the launch; null for no security. The caller closes it. Returns this. */
+    public ClientDriver securedBy(final DriverSecurity driverSecurity)
+    {
+        security = driverSecurity;
+        return this;
     }
 
     /** Launches a driver, also after {@link #stop()}. Returns the settings of an Aeron client for it. */
@@ -73,8 +81,8 @@ public final class ClientDriver implements AutoCloseable
             .aeronDirectoryName(null == directory ? directoryName : directory.name())
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN);
         threads = new DriverThreads(Thread::new);
-        driver = new EmbeddedDriver(
-            context, directory, !hasOtherSockets, new DriverSockets(hasOtherSockets ? null : driverSleeper), threads);
+        driver = new EmbeddedDriver(context, directory, !hasOtherSockets,
+            new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security), threads);
         final Aeron.Context client = EmbeddedDriver.clientContext(driver.directoryName(), threads);
         if (isPolled)
         {

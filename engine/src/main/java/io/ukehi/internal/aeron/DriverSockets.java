@@ -31,6 +31,8 @@ public final class DriverSockets
     boolean isReading = true;
     /** The streams that come from afar, by {@link #keyOf}. */
     final Long2ObjectHashMap<StreamWindow> farStreams = new Long2ObjectHashMap<>();
+    /** Null with security off. */
+    DriverSecurity security;
     private final Sleeper sleeper;
     private final Repetitions heartbeats = new Repetitions();
     private final Repetitions statusMessages = new Repetitions();
@@ -61,6 +63,13 @@ public final class DriverSockets
         this.isOffloading = isOffloading;
     }
 
+    /** Before the driver is launched; null for no security. Returns this. */
+    DriverSockets securedBy(final DriverSecurity driverSecurity)
+    {
+        security = driverSecurity;
+        return this;
+    }
+
     /**
      * Sets up a driver's context before the driver is launched. Endpoints from Aeron's own system properties stay.
      *
@@ -68,6 +77,10 @@ public final class DriverSockets
      */
     public MediaDriver.Context applyTo(final MediaDriver.Context context)
     {
+        if (null != security)
+        {
+            security.applyTo(context);
+        }
         if (null == System.getProperty(Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME))
         {
             context.sendChannelEndpointSupplier((channel, statusIndicator, ctx) ->

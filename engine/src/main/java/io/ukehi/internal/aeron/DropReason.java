@@ -2,7 +2,8 @@ package io.ukehi.internal.aeron;
 
 /**
  * Why a message was dropped, in the order of the checks; only {@link #MALFORMED} is checked in the header and in the
- * block. The last three concern clients only. A message is counted once, under the first reason that applies.
+ * block. The three after it concern clients only, the last five only processes with security. A message is counted
+ * once, under the first reason that applies.
  */
 public enum DropReason
 {
@@ -46,5 +47,20 @@ public enum DropReason
     REFUSED_CHANNEL,
 
     /** Comes from a client without a connection, and all publications for such clients are in use. */
-    NO_ROOM_TO_ANSWER
+    NO_ROOM_TO_ANSWER,
+
+    /** A datagram that is not sealed. */
+    PLAIN,
+
+    /** A datagram with an unknown key, as for a moment after a restart. */
+    NO_KEY,
+
+    /** A datagram that has come before. */
+    REPEATED,
+
+    /** A datagram that is damaged or forged. */
+    FORGED,
+
+    /** The sender lacks the role, or the stream, connection or session is another's. */
+    NOT_ALLOWED
 }

@@ -69,6 +69,10 @@ final class EmbeddedDriver implements AutoCloseable
                     isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS))
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true));
+            if (null != sockets.security)
+            {
+                hideDirectory();
+            }
         }
         catch (final Throwable ex)
         {
@@ -78,6 +82,19 @@ final class EmbeddedDriver implements AutoCloseable
         files = DriverFiles.map(directoryName());
         invoker = isInvoked ? new SteadyInvoker(driver.sharedAgentInvoker(), errors(), this::onWork) : null;
         invoked = isInvoked ? sockets.invokedBy(invoker) : null;
+    }
+
+    private void hideDirectory()
+    {
+        try
+        {
+            DriverSecurity.hide(directoryName());
+        }
+        catch (final RuntimeException ex)
+        {
+            CloseHelper.quietClose(driver);
+            throw ex;
+        }
     }
 
     /**

@@ -95,6 +95,12 @@ final class GatheringSocket
         return length;
     }
 
+    /** Whether datagrams wait, whose bytes must stay as they are. */
+    boolean isWaiting()
+    {
+        return null != term;
+    }
+
     private boolean isNext(final ByteBuffer datagram)
     {
         return term == datagram && end == datagram.position() && datagram.remaining() <= datagramLength &&

@@ -56,6 +56,7 @@ public final class NodeDriver implements AutoCloseable
     private final DriverThreads threads;
     private Consumer<Aeron> onConnected;
     private AutoCloseable links;
+    private DriverSecurity security;
     private String directoryName;
     /** Null unless the driver is the node's own. */
     private EmbeddedDriver own;
@@ -98,6 +99,12 @@ public final class NodeDriver implements AutoCloseable
         linkErrors = new LinkErrors(errors, clock);
         threads = null == shared ? new DriverThreads(task -> new NodeThread(task, "")) : shared.threads;
         directoryName = settings.directoryName();
+    }
+
+    /** Before {@link #open}: the security of the node's own driver; null for none. */
+    public void securedBy(final DriverSecurity driverSecurity)
+    {
+        security = driverSecurity;
     }
 
     /**
@@ -155,8 +162,8 @@ public final class NodeDriver implements AutoCloseable
         }
         if (!settings.isExternal())
         {
-            own = EmbeddedDriver.ofNode(
-                settings, directoryName, lengthPerPeer, new DriverSockets(sleeper), threads, linkErrors, clock);
+            own = EmbeddedDriver.ofNode(settings, directoryName, lengthPerPeer,
+                new DriverSockets(sleeper).securedBy(security), threads, linkErrors, clock);
             directoryName = own.directoryName();
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }

@@ -33,12 +33,17 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private static final int SILENCE_SHIFT = 10;
     private static final long MAX_INTERVAL_NS = 20_000;
     private static final int MAX_DATAGRAMS = 64;
+    /** A flood must not take much of a cycle. */
+    private static final int MAX_DROPPED_READS = 8;
 
     private final DriverSockets sockets;
     private final CachedNanoClock clock;
     private final ReadPace pace;
+    /** Null with security off. */
+    private final SealedReceives sealed;
     private final SecondLook secondLook = new SecondLook();
     private final AtomicCounter bytesReceived;
+    private final AtomicCounter invalidPackets;
     private final UnsafeBuffer run = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
@@ -61,6 +66,8 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         clock = context.receiverCachedNanoClock();
         pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
         bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+        invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
+        sealed = null == sockets.security ? null : new SealedReceives(sockets.security, channel, clock.nanoTime());
     }
 
     @Override
@@ -89,7 +96,26 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         }
         final InetSocketAddress from = super.receive(buffer);
         pace.onRead(nowNs, null != from);
+        return opened(buffer, from);
+    }
+
+    /** With security: opens what was read, or else the next datagram that passes. Returns its source, or null. */
+    private InetSocketAddress opened(final ByteBuffer buffer, final InetSocketAddress firstFrom)
+    {
+        InetSocketAddress from = firstFrom;
+        for (int i = 1; null != sealed && null != from && !sealed.open(buffer, from, clock.nanoTime()); i++)
+        {
+            from = i < MAX_DROPPED_READS ? super.receive(buffer) : null;
+        }
         return from;
+    }
+
+    /** Receiver's thread: sends a status message, a request for retransmission, a measurement or an error. */
+    @Override
+    public int sendTo(final ByteBuffer buffer, final InetSocketAddress address)
+    {
+        return null == sealed ?
+            super.sendTo(buffer, address) : sealed.send(buffer, datagram -> super.sendTo(datagram, address));
     }
 
     /**
@@ -217,7 +243,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         long total = 0;
         for (int i = 1; i < MAX_DATAGRAMS; i++)
         {
-            final InetSocketAddress nextFrom = super.receive(datagram);
+            final InetSocketAddress nextFrom = opened(datagram, super.receive(datagram));
             if (null == nextFrom)
             {
                 break;
@@ -249,9 +275,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         int runLength;
         for (int at = 0; at < length; at += runLength)
         {
-            runLength = isJoining ? FrameRun.length(buffer, at, length) : length;
+            // On its way anybody can join sealed datagrams.
+            runLength = isJoining || null != sealed ? FrameRun.length(buffer, at, length) : length;
             run.wrap(buffer, at, runLength);
-            if (runLength < leastLength(run, runLength) || !isValidFrame(run, runLength))
+            if (runLength < leastLength(run, runLength) || !isValidFrame(run, runLength) ||
+                null != sealed && !sealed.admit(run, clock.nanoTime()))
             {
                 continue;
             }
@@ -260,6 +288,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             {
                 case HeaderFlyweight.HDR_TYPE_DATA, HeaderFlyweight.HDR_TYPE_PAD ->
                 {
+                    if (!FrameRun.isWhole(run, runLength))
+                    {
+                        invalidPackets.increment();
+                        continue;
+                    }
                     if (0 == header.frameLength())
                     {
                         idleLength += runLength;

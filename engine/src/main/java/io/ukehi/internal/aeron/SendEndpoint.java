@@ -34,6 +34,8 @@ final class SendEndpoint extends SendChannelEndpoint
     private final ReadPace pace;
     /** Null if each datagram takes a system call of its own. */
     private GatheringSocket gathering;
+    /** Null with security off. */
+    private final SealedSends sealed;
     private int sentLength;
 
     SendEndpoint(
@@ -46,6 +48,7 @@ final class SendEndpoint extends SendChannelEndpoint
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+        sealed = null == sockets.security ? null : new SealedSends(sockets.security, channel, this::toSocket);
     }
 
     @Override
@@ -65,6 +68,17 @@ final class SendEndpoint extends SendChannelEndpoint
         sockets.onClose(gathering);
         super.close();
         sockets.onClose();
+        if (null != sealed)
+        {
+            sealed.close();
+        }
+    }
+
+    /** Only response channels send to another address, and security refuses those. */
+    @Override
+    public int send(final ByteBuffer buffer, final InetSocketAddress address)
+    {
+        return null == sealed ? super.send(buffer, address) : 0;
     }
 
     @Override
@@ -83,7 +97,8 @@ final class SendEndpoint extends SendChannelEndpoint
 
     private int write(final ByteBuffer buffer)
     {
-        final int length = null == gathering ? super.send(buffer) : gathering.send(buffer);
+        final int length =
+            null == sealed ? toSocket(buffer) : sealed.send(buffer, connectAddress, gathering, clock.nanoTime());
         sentLength += length;
         if (sentLength >= BUSY_LENGTH)
         {
@@ -91,6 +106,11 @@ final class SendEndpoint extends SendChannelEndpoint
             pace.hurry(BUSY_INTERVAL_NS);
         }
         return length;
+    }
+
+    private int toSocket(final ByteBuffer datagram)
+    {
+        return null == gathering ? super.send(datagram) : gathering.send(datagram);
     }
 
     /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
@@ -134,7 +154,7 @@ final class SendEndpoint extends SendChannelEndpoint
         }
         final InetSocketAddress from = super.receive(buffer);
         pace.onRead(nowNs, null != from);
-        return from;
+        return null == sealed || null == from || sealed.open(buffer, from, nowNs) ? from : null;
     }
 
     /** Aeron's own method does not tell a full socket from one that refuses. */

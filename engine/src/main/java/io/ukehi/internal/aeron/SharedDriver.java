@@ -29,6 +29,8 @@ public final class SharedDriver implements AutoCloseable
     {
     }
 
+    /** Null with security off. The owner of this driver closes it. */
+    public final DriverSecurity security;
     final DriverThreads threads = new DriverThreads(task -> new NodeThread(task, ""));
     private final NanoClock clock;
     private final Sleeper sleeper = new Sleeper();
@@ -63,17 +65,20 @@ public final class SharedDriver implements AutoCloseable
         final int groupCount,
         final long lengthPerPeer,
         final boolean isWaiting,
+        final DriverSecurity security,
         final ErrorLog errors,
         final NanoClock clock)
     {
         this.clock = clock;
+        this.security = security;
         final DriverSettings all = new DriverSettings(
             settings.memberId(), settings.peerCount(), settings.isJoining(), groupCount * settings.sessionLimit(),
             false, true, settings.directoryName(), settings.isDirectoryOwn(), settings.idleStrategy());
         this.errors = new LinkErrors(errors, clock);
         retryNs = clock.nanoTime();
         launcher = () -> EmbeddedDriver.ofNode(all, all.directoryName(), groupCount * lengthPerPeer,
-            new DriverSockets(isWaiting ? sleeper : null).onStream(groupNews::onDatagram), threads, this.errors, clock);
+            new DriverSockets(isWaiting ? sleeper : null).securedBy(security).onStream(groupNews::onDatagram),
+            threads, this.errors, clock);
         try
         {
             launch();

@@ -7,9 +7,11 @@ import io.ukehi.internal.Doorbell;
 import io.ukehi.internal.MemberDriver;
 import io.ukehi.internal.aeron.ClientDriver;
 import io.ukehi.internal.aeron.DriverFiles;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NamedDirectory;
 import java.util.List;
 import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.status.CountersReader;
@@ -24,6 +26,8 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class AeronLink implements AutoCloseable
 {
+    /** Null with security off. */
+    final DriverSecurity security;
     private final LinkSettings ctx;
     private final boolean isOwn;
     /** Null if the client uses another driver than its own. */
@@ -42,8 +46,10 @@ public final class AeronLink implements AutoCloseable
     {
         this.ctx = ctx;
         isOwn = null == ctx.aeron();
+        security = null == ctx.securityDirectoryName() ? null :
+            new DriverSecurity(ctx.securityDirectoryName(), 0, false, errorHandler());
         driver = isOwn && ctx.embeddedDriver() ?
-            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()) : null;
+            new ClientDriver(ctx.aeronDirectoryName(), ctx.isDriverInvoked()).securedBy(security) : null;
         idleStrategy =
             null == driver || ctx.hasIdleStrategy() ? ctx.idleStrategy() : driver.clientIdle(ctx.idleStrategy());
         aeron = ctx.aeron();
@@ -67,9 +73,19 @@ public final class AeronLink implements AutoCloseable
         final Aeron.Context context =
             null == driver ? new Aeron.Context().aeronDirectoryName(ctx.aeronDirectoryName()) : driver.launch();
         directoryName = context.aeronDirectoryName();
-        aeron = Aeron.connect(
-            context.errorHandler(null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler()));
+        aeron = Aeron.connect(context.errorHandler(errorHandler()));
         driverStartMs = DriverFiles.read(directoryName, DriverFiles::startMs);
+    }
+
+    /** Adds what is wrong with a client's security directory. */
+    public static void checkSecurity(final String property, final String directory, final List<String> problems)
+    {
+        DriverSecurity.check(property, directory, false, problems);
+    }
+
+    private ErrorHandler errorHandler()
+    {
+        return null == ctx.errorHandler() ? AeronLink::onError : ctx.errorHandler();
     }
 
     /** Aeron's default handler ends the program when the driver is gone; the client waits for the next one instead. */
@@ -232,6 +248,6 @@ public final class AeronLink implements AutoCloseable
     public void close()
     {
         drop();
-        CloseHelper.close(driver);
+        CloseHelper.closeAll(driver, security);
     }
 }

@@ -120,6 +120,24 @@ public final class ClientTransport implements AutoCloseable
         link.wake();
     }
 
+    /** Whether the members let this client only read. */
+    public boolean isReadOnly()
+    {
+        return null != link.security && link.security.isReadOnly();
+    }
+
+    /** The client has refused a command by its role, which the members may have raised meanwhile. */
+    public void checkRole()
+    {
+        link.security.askAgain();
+    }
+
+    /** Why members give no keys, a line each; empty if all do, and null with security off. */
+    public String keyProblems()
+    {
+        return null == link.security ? null : link.security.problems();
+    }
+
     /** Whether Aeron has ended, which ends the client. */
     public boolean isClosed()
     {

@@ -7,8 +7,8 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Settings of a client that concern its media driver and its connections, as in {@code ClientContext}. Null is an Aeron
- * client that this client makes, a directory that it makes, and an error handler that prints. The stream group is that
- * of {@link ClientEndpoint#parse(String, int, List)}.
+ * client that this client makes, a directory that it makes, an error handler that prints, and no security. The stream
+ * group is that of {@link ClientEndpoint#parse(String, int, List)}.
  */
 public record LinkSettings(
     Aeron aeron,
@@ -23,6 +23,7 @@ public record LinkSettings(
     String responseChannel,
     int responseStreamId,
     int termLength,
-    int fragmentLimit)
+    int fragmentLimit,
+    String securityDirectoryName)
 {
 }

@@ -63,7 +63,19 @@ public final class HttpEndpoint implements AutoCloseable
         final InetSocketAddress address, final ServedMember member, final HttpAccess access, final String name)
         throws IOException
     {
-        this(address, member, access, name, MAX_REQUEST_NS);
+        this(address, address, member, access, name);
+    }
+
+    /** The same, for an endpoint that listens elsewhere, and to which the connections of its address are passed on. */
+    public HttpEndpoint(
+        final InetSocketAddress address,
+        final InetSocketAddress listenAddress,
+        final ServedMember member,
+        final HttpAccess access,
+        final String name)
+        throws IOException
+    {
+        this(address, listenAddress, member, access, name, MAX_REQUEST_NS);
     }
 
     HttpEndpoint(
@@ -74,8 +86,20 @@ public final class HttpEndpoint implements AutoCloseable
         final long maxRequestNs)
         throws IOException
     {
+        this(address, address, member, access, name, maxRequestNs);
+    }
+
+    private HttpEndpoint(
+        final InetSocketAddress address,
+        final InetSocketAddress listenAddress,
+        final ServedMember member,
+        final HttpAccess access,
+        final String name,
+        final long maxRequestNs)
+        throws IOException
+    {
         this.maxRequestNs = maxRequestNs;
-        server = HttpServer.create(address, BACKLOG);
+        server = HttpServer.create(listenAddress, BACKLOG);
         final AtomicInteger number = new AtomicInteger();
         final ThreadFactory threads = runnable ->
         {

@@ -84,6 +84,13 @@ public final class LocalMember
         {
             context.groupId(Integer.decode(get("ukehi.group.id", "0")));
         }
+        // While security is switched, some members may be without it, and all take plain clients.
+        final String security = get("ukehi.security.dir", "");
+        if (null == context.securityDirectoryName() && !security.isEmpty() &&
+            !Boolean.parseBoolean(get("ukehi.security.plain", "false")))
+        {
+            context.securityDirectoryName(security);
+        }
         return true;
     }
 

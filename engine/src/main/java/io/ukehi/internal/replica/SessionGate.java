@@ -13,9 +13,11 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.SessionListener;
+import io.ukehi.internal.statemachine.SessionOwner;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.ClientIdentity;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -92,6 +94,19 @@ public final class SessionGate
      */
     public long open(final long clientId)
     {
+        return open(clientId, null);
+    }
+
+    /** Who has opened the session of a client; null if it has none, or had no certificate. */
+    public ClientIdentity ownerOf(final long clientId)
+    {
+        final SessionState session = sessions.ofClient(clientId);
+        return null == session ? null : session.owner();
+    }
+
+    /** As {@link #open(long)}, for a client with a certificate, or null. */
+    public long open(final long clientId, final ClientIdentity identity)
+    {
         final long refusal = refusal();
         if (refusal < 0)
         {
@@ -124,7 +139,8 @@ public final class SessionGate
             .replyLimit(limits.replyLimit())
             .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensUnderWay))
             .pushRetention(limits.pushRetention());
-        final long index = raft.propose(EntryType.SESSION_OPEN, entry, 0, SessionOpenEntryEncoder.BLOCK_LENGTH);
+        final int length = SessionOwner.write(identity, entry, SessionOpenEntryEncoder.BLOCK_LENGTH);
+        final long index = raft.propose(EntryType.SESSION_OPEN, entry, 0, length);
         opensUnderWay += index > 0 ? 1 : 0;
         return index;
     }

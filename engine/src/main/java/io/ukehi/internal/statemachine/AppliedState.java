@@ -49,9 +49,9 @@ final class AppliedState
 
     /** Applies the command in the present entry. Its header and reply stay valid until the next one. */
     void applyCommand(
-        final long sessionId, final long correlationId, final long clientId, final int offset, final int length)
+        final long sessionId, final long correlationId, final SessionState session, final int offset, final int length)
     {
-        header.from(sessionId, correlationId, clientId);
+        header.from(sessionId, correlationId, session);
         reply.clear();
         services.open();
         try
@@ -68,7 +68,7 @@ final class AppliedState
     /** Fires a timer, which is no longer pending. */
     void applyTimer(final long timerId)
     {
-        header.from(0, 0, 0);
+        header.from(0, 0, null);
         services.open();
         try
         {

@@ -461,7 +461,7 @@ public final class CommandApplier
 
     private void apply(final long sessionId, final long correlationId, final int offset, final int length)
     {
-        state.applyCommand(sessionId, correlationId, 0, offset, length);
+        state.applyCommand(sessionId, correlationId, null, offset, length);
         state.onEntryDone();
         listener.onApplied(state.header, state.reply.content, 0, state.reply.length());
     }

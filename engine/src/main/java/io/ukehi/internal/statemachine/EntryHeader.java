@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.CommandHeader;
 
 /** The header of the entry at the cursor. It reads fields when they are asked for. */
@@ -9,7 +10,7 @@ public final class EntryHeader implements CommandHeader
     private final EntryCursor entry;
     private long sessionId;
     private long correlationId;
-    private long clientId;
+    private SessionState session;
     int rulesVersion;
 
     EntryHeader(final EntryCursor entry)
@@ -17,9 +18,9 @@ public final class EntryHeader implements CommandHeader
         this.entry = entry;
     }
 
-    void from(final long newSessionId, final long newCorrelationId, final long newClientId)
+    void from(final long newSessionId, final long newCorrelationId, final SessionState newSession)
     {
-        clientId = newClientId;
+        session = newSession;
         sessionId = newSessionId;
         correlationId = newCorrelationId;
     }
@@ -27,7 +28,13 @@ public final class EntryHeader implements CommandHeader
     /** The client that owns the session; 0 if there is none. */
     public long clientId()
     {
-        return clientId;
+        return null == session ? 0 : session.clientId();
+    }
+
+    @Override
+    public ClientIdentity client()
+    {
+        return null == session ? null : session.owner;
     }
 
     @Override

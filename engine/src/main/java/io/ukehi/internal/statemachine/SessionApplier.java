@@ -83,6 +83,9 @@ final class SessionApplier
             open.replyBytesLimit());
         if (null != session && session.id() == cursor.index())
         {
+            session.owner = SessionOwner.read(
+                cursor.buffer(), cursor.payloadOffset() + SessionOpenEntryDecoder.BLOCK_LENGTH,
+                cursor.payloadLength() - SessionOpenEntryDecoder.BLOCK_LENGTH);
             state.change(
                 "onSessionOpened", () -> state.stateMachine.onSessionOpened(session.id(), cursor.clusterTimeNs()));
         }
@@ -142,7 +145,7 @@ final class SessionApplier
         }
         else if (sequence == session.lastSequence() + 1 && session.hasRoomFor(sequence, session.firstUnanswered()))
         {
-            state.applyCommand(sessionId, sequence, session.clientId(), offset + blockLength, length);
+            state.applyCommand(sessionId, sequence, session, offset + blockLength, length);
             final ReplyBuffer reply = state.reply;
             session.onApplied(sequence, cursor.index(), cursor.token(), reply.content, 0, reply.length());
             session.onCommitted(cursor.term(), sequence, length, true);

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
+import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -29,6 +30,7 @@ public final class SessionState
     int countedMemoryBytes;
     /** Session time of its last entry, in nanoseconds. */
     long lastActiveNs;
+    ClientIdentity owner;
     private long lastSequence;
     private long firstUnanswered = 1;
 
@@ -63,6 +65,12 @@ public final class SessionState
     public long clientId()
     {
         return clientId;
+    }
+
+    /** Who has opened it; null for a client without a certificate. */
+    public ClientIdentity owner()
+    {
+        return owner;
     }
 
     /** The session expires after this session time without an entry of it, in nanoseconds. */
@@ -199,6 +207,10 @@ public final class SessionState
     long digest()
     {
         long digest = mix(id, clientId);
+        if (null != owner)
+        {
+            digest = mix(digest, (long)owner.name().hashCode() << Byte.SIZE | owner.role().ordinal());
+        }
         digest = mix(digest, lastActiveNs);
         digest = mix(digest, lastSequence);
         digest = mix(digest, firstUnanswered);
@@ -216,6 +228,11 @@ public final class SessionState
     int writeTo(final MutableDirectBuffer buffer, final int offset)
     {
         int at = offset;
+        if (null != owner)
+        {
+            at = SessionOwner.write(owner, buffer, offset + Long.BYTES);
+            buffer.putLong(offset, offset + Long.BYTES - at, LITTLE_ENDIAN);
+        }
         for (final long value : new long[]{id, clientId, timeoutNs, lastActiveNs, firstUnanswered, lastSequence})
         {
             buffer.putLong(at, value, LITTLE_ENDIAN);
@@ -239,7 +256,15 @@ public final class SessionState
 
     static SessionState readFrom(final SessionReader in)
     {
-        final long id = in.nextLong();
+        long id = in.nextLong();
+        ClientIdentity owner = null;
+        if (id < 0)
+        {
+            in.check(id >= -SessionOwner.MAX_LENGTH, "length of an owner", id);
+            owner = SessionOwner.read(in.buffer(), in.skip((int)-id), (int)-id);
+            in.check(null != owner, "owner with length", id);
+            id = in.nextLong();
+        }
         final long clientId = in.nextLong();
         final long timeoutNs = in.nextLong();
         final long lastActiveNs = in.nextLong();
@@ -248,6 +273,7 @@ public final class SessionState
         final SessionState session =
             new SessionState(id, clientId, timeoutNs, in.nextInt(), in.nextInt(), lastActiveNs);
         in.check(firstUnanswered > 0 && lastSequence >= firstUnanswered - 1, "sequences of session", id);
+        session.owner = owner;
         session.firstUnanswered = firstUnanswered;
         session.lastSequence = firstUnanswered - 1;
         session.replies.startAt(firstUnanswered);

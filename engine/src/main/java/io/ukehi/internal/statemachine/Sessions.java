@@ -212,7 +212,12 @@ public final class Sessions
     /** Bytes that are enough for {@link #writeTo}. */
     public int maxEncodedLength()
     {
-        return Math.toIntExact(HEAD_LENGTH + (long)all.size() * SESSION_LENGTH + memory.keptBytes());
+        long length = HEAD_LENGTH + memory.keptBytes();
+        for (int i = 0; i < all.size(); i++)
+        {
+            length += SESSION_LENGTH + (null == all.get(i).owner ? 0 : Long.BYTES + SessionOwner.MAX_LENGTH);
+        }
+        return Math.toIntExact(length);
     }
 
     /**
@@ -220,6 +225,7 @@ public final class Sessions
      * <pre>
      *   session time | cluster time | term          of the last entry applied; 8 bytes each, all little-endian
      *   for each session, by id:
+     *     only if its client has a certificate: minus the length of what follows (8) | a {@link SessionOwner}
      *     id | client id | timeout | last active | first unanswered | last sequence      8 bytes each
      *     reply limit | reply bytes limit                                                4 bytes each
      *     for each reply from first unanswered to last sequence:

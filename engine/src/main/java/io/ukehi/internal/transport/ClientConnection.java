@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 
 /**
@@ -30,6 +31,8 @@ final class ClientConnection
     private int due;
     private int silentTicks;
     boolean isEstablished;
+    /** Who has connected; null without security. */
+    ClientIdentity owner;
     private int queryCount;
     /** Number of members whose endpoints the client was given; 0 if it does not say. */
     int endpointCount;

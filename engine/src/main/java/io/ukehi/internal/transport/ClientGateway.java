@@ -1,8 +1,10 @@
 package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
+import io.aeron.CommonContext;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
@@ -10,7 +12,10 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.Caller;
+import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.statemachine.ClientIdentity.Role;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,7 +47,11 @@ public final class ClientGateway implements AutoCloseable
     /** Ingress over IPC; null if there is none. */
     private final ClientIngress ipc;
     private final ClientHandler notBegun = new NotBegunHandler(this);
+    /** Null with security off. */
+    private final DriverSecurity security;
     private ClientHandler handler;
+    /** Of the present message; null with security off. */
+    private Caller caller;
     private boolean isIpcFirst;
     /** False before the first cycle, when the time is unknown. */
     private boolean hasTime;
@@ -62,6 +71,14 @@ public final class ClientGateway implements AutoCloseable
      */
     public ClientGateway(final Aeron aeron, final ClientGatewayConfig config, final DropCounters drops)
     {
+        this(aeron, config, drops, null);
+    }
+
+    /** The same with the security of the node's driver, which tells who has sent a message; null for none. */
+    public ClientGateway(
+        final Aeron aeron, final ClientGatewayConfig config, final DropCounters drops, final DriverSecurity security)
+    {
+        this.security = security;
         this.config = config.conclude();
         this.drops = drops;
         this.maxCommandLength = config.maxCommandLength;
@@ -73,9 +90,9 @@ public final class ClientGateway implements AutoCloseable
         adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
         final int longest = ClientAdapter.COMMAND_OVERHEAD_LENGTH + config.maxCommandLength;
         udp = null == config.ingressChannel ? null : new ClientIngress(
-            aeron, config.ingressChannel, config.ingressStreamId, this::onMessage, longest);
+            aeron, config.ingressChannel, config.ingressStreamId, this::onUdpMessage, longest);
         ipc = !config.isIpcIngress ? null : new ClientIngress(
-            aeron, "aeron:ipc", config.ingressStreamId + config.nodeId, this::onMessage, longest);
+            aeron, "aeron:ipc", config.ingressStreamId + config.nodeId, this::onIpcMessage, longest);
     }
 
     /**
@@ -138,7 +155,7 @@ public final class ClientGateway implements AutoCloseable
         final int length)
     {
         checkLength(length);
-        final ClientConnection client = connections.get(clientId);
+        final ClientConnection client = connectionOf(clientId);
         if (null != client)
         {
             connections.reply(client, correlationId, code, index, token, buffer, offset, length);
@@ -257,7 +274,7 @@ public final class ClientGateway implements AutoCloseable
         final int offset,
         final int length)
     {
-        final ClientConnection client = connections.get(clientId);
+        final ClientConnection client = connectionOf(clientId);
         if (null == client)
         {
             return AsyncPublication.LOST;
@@ -393,10 +410,67 @@ public final class ClientGateway implements AutoCloseable
         CloseHelper.closeAll(responders, udp, ipc);
     }
 
+    /** The owner of a stream is looked up after its message was read, so it is never an earlier one. */
+    private Action onUdpMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        caller = null == security ? null : security.callerOf(udp.image().sessionId(), config.ingressStreamId);
+        return onMessage(buffer, offset, length);
+    }
+
+    private Action onIpcMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        caller = null == security ? null : Caller.LOCAL;
+        return onMessage(buffer, offset, length);
+    }
+
+    /**
+     * Null if there is none. A member that lags may learn only after a Connect that the client id is another's. That
+     * ends the connection before it gets anything of the session.
+     */
+    private ClientConnection connectionOf(final long clientId)
+    {
+        final ClientConnection client = connections.get(clientId);
+        if (null != client && null != client.owner && !Caller.areSame(client.owner, handler.sessionOwner(clientId)))
+        {
+            drops.increment(DropReason.NOT_ALLOWED);
+            connections.close(client);
+            return null;
+        }
+        return client;
+    }
+
+    /** Whether the caller has the role for a request, and its client id is not another's. */
+    private boolean isAllowed(final ClientRequest request)
+    {
+        final ClientConnection client = connectionOf(request.clientId);
+        if (null == caller || !caller.mayActFor(handler.sessionOwner(request.clientId)) ||
+            null != client && !caller.mayActFor(client.owner))
+        {
+            return false;
+        }
+        final Role needed = switch (request.type)
+        {
+            case CONNECT, STATUS, QUERY, SUBSCRIBE, KEEP_ALIVE, CLOSE -> Role.READ;
+            case OPEN_SESSION, COMMAND -> Role.WRITE;
+            case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
+        };
+        if (!caller.may(needed) && ClientRequest.Type.ADMIN == request.type)
+        {
+            adminReply(request.clientId, request.correlationId, AdminCode.INVALID,
+                "this needs the role admin, and the client's certificate has the role " + caller.identity().role());
+        }
+        return caller.may(needed);
+    }
+
     /** Returns ABORT if the same message must be offered again. Commands that were taken are then repetitions. */
     private Action onMessage(final DirectBuffer buffer, final int offset, final int length)
     {
         final ClientRequest request = adapter.read(buffer, offset, length);
+        if (null != security && null != request && !isAllowed(request))
+        {
+            drops.increment(DropReason.NOT_ALLOWED);
+            return Action.CONTINUE;
+        }
         final ClientConnection client = null == request ? null : senderOf(request);
         if (null == client)
         {
@@ -451,7 +525,9 @@ public final class ClientGateway implements AutoCloseable
             case SUBSCRIBE -> to.onSubscribe(request);
             case OPEN_SESSION ->
             {
-                final ConnectCode code = to.onOpenSession(request.clientId);
+                // While plain is allowed there may be older members, whose sessions would differ by the name.
+                final ConnectCode code = to.onOpenSession(
+                    request.clientId, null == caller || security.isPlainAllowed() ? null : caller.identity());
                 if (ClientHandler.SESSION_LATER == code)
                 {
                     return Action.ABORT;
@@ -485,14 +561,25 @@ public final class ClientGateway implements AutoCloseable
         }
     }
 
+    /** The channel on which only the caller can read answers; null if there is none. */
+    private String forCaller(final String channel)
+    {
+        if (null == caller || null == channel)
+        {
+            return channel;
+        }
+        return channel.startsWith(CommonContext.IPC_CHANNEL) && Caller.LOCAL != caller && Caller.PLAIN != caller ?
+            null : caller.answerChannel(channel);
+    }
+
     /** Handles a message that names the channel for its answer, because its client may have no connection. */
     private void onStranger(final ClientRequest request)
     {
         final boolean isConnect = ClientRequest.Type.CONNECT == request.type;
         final boolean hasPlace = isConnect && connections.hasPlaceFor(request.clientId);
-        final String channel = ClientResponseChannel.accept(
+        final String channel = forCaller(ClientResponseChannel.accept(
             request.channel, request.streamId, config.ingressStreamId,
-            hasPlace ? config.responseTermLength() : ClientGatewayConfig.STRANGER_TERM_LENGTH);
+            hasPlace ? config.responseTermLength() : ClientGatewayConfig.STRANGER_TERM_LENGTH));
         if (null == channel)
         {
             drops.increment(DropReason.REFUSED_CHANNEL);
@@ -501,6 +588,11 @@ public final class ClientGateway implements AutoCloseable
         {
             connections.connect(
                 request.clientId, request.correlationId, channel, request.streamId, request.endpointCount);
+            final ClientConnection client = connections.get(request.clientId);
+            if (null != caller && null != client)
+            {
+                client.owner = caller.identity();
+            }
         }
         else if (isConnect)
         {

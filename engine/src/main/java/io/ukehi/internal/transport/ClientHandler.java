@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.statemachine.ClientIdentity;
 
 /**
  * Handles requests of connected clients. Called by the duty-cycle thread from within {@link ClientGateway}. The objects
@@ -50,6 +51,18 @@ public interface ClientHandler
      *         once.
      */
     default ConnectCode onOpenSession(final long clientId)
+    {
+        return null;
+    }
+
+    /** The same for a client with a certificate, or null. */
+    default ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
+    {
+        return onOpenSession(clientId);
+    }
+
+    /** Who has opened the session of a client; null if it has none, or had no certificate. */
+    default ClientIdentity sessionOwner(final long clientId)
     {
         return null;
     }

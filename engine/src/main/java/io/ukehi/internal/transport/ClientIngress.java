@@ -7,6 +7,8 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
+import java.util.HashSet;
+import java.util.Set;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -35,9 +37,12 @@ final class ClientIngress implements AutoCloseable
     private final int maxMessageLength;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
     private final ManyToOneConcurrentLinkedQueue<Image> goneImages = new ManyToOneConcurrentLinkedQueue<>();
+    private final ControlledFragmentHandler fragments = this::onFragment;
+    private final Set<Image> rejected = new HashSet<>();
     private final Subscription subscription;
     private Throwable failure;
     private int turn;
+    private Image image;
 
     /** @param maxMessageLength in bytes. The memory of a longer message is freed at once. */
     ClientIngress(
@@ -76,13 +81,42 @@ final class ClientIngress implements AutoCloseable
             final int position = (first + served) % images;
             if (position < subscription.imageCount())
             {
-                count += subscription.imageAtIndex(position).controlledPoll(
-                    assembler, Math.min(share, limit - count));
+                image = subscription.imageAtIndex(position);
+                count += pollImage(Math.min(share, limit - count));
             }
         }
         turn = (first + served + (served == images ? 1 : 0)) % images;
         rethrow();
         return count;
+    }
+
+    /** Frames that overlap can make any bytes a header, and Aeron throws when such a one leads out of the term. */
+    private int pollImage(final int limit)
+    {
+        try
+        {
+            return !rejected.isEmpty() && rejected.contains(image) ? 0 : image.controlledPoll(fragments, limit);
+        }
+        catch (final IndexOutOfBoundsException ex)
+        {
+            rejected.add(image);
+            CloseHelper.quietClose(() -> image.reject("invalid frames: " + ex.getMessage()));
+            return 0;
+        }
+    }
+
+    /** The image of the message that is being handled. */
+    Image image()
+    {
+        return image;
+    }
+
+    /** The assembler goes by the session in a fragment's header, where a client can write that of another. */
+    private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
+    {
+        buffer.boundsCheck(offset, length);
+        return header.sessionId() == image.sessionId() ?
+            assembler.onFragment(buffer, offset, length, header) : Action.CONTINUE;
     }
 
     private void rethrow()
@@ -122,10 +156,11 @@ final class ClientIngress implements AutoCloseable
     int doWork()
     {
         int workCount = 0;
-        Image image;
-        while (null != (image = goneImages.poll()))
+        Image gone;
+        while (null != (gone = goneImages.poll()))
         {
-            assembler.freeSessionBuffer(image.sessionId());
+            rejected.remove(gone);
+            assembler.freeSessionBuffer(gone.sessionId());
             workCount++;
         }
         return workCount;

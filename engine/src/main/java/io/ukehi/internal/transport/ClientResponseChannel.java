@@ -2,6 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
+import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.GroupStreams;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -65,7 +66,7 @@ final class ClientResponseChannel
         {
             return null;
         }
-        final String tail = "term-length=" + termLength + "|sparse=true|linger=" + LINGER + "|alias=ukehi-client";
+        final String tail = "term-length=" + termLength + "|sparse=true|linger=" + LINGER + "|alias=" + Caller.ALIAS;
         if (uri.isIpc())
         {
             final boolean isNodes = GroupStreams.isWithin(streamId, ingressStreamId, RESERVED_IPC_STREAMS);

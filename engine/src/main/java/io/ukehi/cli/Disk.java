@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import io.ukehi.internal.aeron.StreamWindow;
 import io.ukehi.node.MemberAddress;

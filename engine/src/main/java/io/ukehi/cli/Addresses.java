@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;

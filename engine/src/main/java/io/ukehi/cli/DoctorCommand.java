@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import io.ukehi.internal.options.Output;
 import io.ukehi.kv.KvStateMachine;
@@ -16,11 +16,11 @@ import picocli.CommandLine.Option;
 /** {@code ukehi doctor --config FILE}: says what would keep a member from running well on this machine. */
 @Command(
     name = "doctor",
-    description = "Checks this machine for a member: settings, addresses, ports, round trips, disk, shared memory, " +
-        "limits and clock. Run it before the member's first start, as the member's user. Exit code 1 if the member " +
-        "would not start or could not be reached.",
+    description = "Checks this machine for a member: settings, addresses, ports, round trips, certificates, disk, " +
+        "shared memory, limits and clock. Run it before the member's first start, as the member's user. Exit code 1 " +
+        "if the member would not start or could not be reached.",
     mixinStandardHelpOptions = true)
-public final class DoctorCommand implements Callable<Integer>
+final class DoctorCommand implements Callable<Integer>
 {
     @Option(
         names = {"-c", "--config"},
@@ -39,6 +39,7 @@ public final class DoctorCommand implements Callable<Integer>
         final List<Finding> findings = new ArrayList<>();
         findings.add(Finding.ok("settings", "member " + context.memberId() + " of " + context.members()));
         Addresses.check(context, findings);
+        Exposure.check(context, findings);
         findings.add(Disk.check(Path.of(context.dataDirectoryName()), 2L * context.segmentLength()));
         findings.add(Limits.sharedMemory(context));
         findings.add(Limits.openFiles(context));

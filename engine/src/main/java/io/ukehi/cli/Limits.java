@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ukehi.internal.DriverDirectory;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 /**
  * What a check has found.

@@ -1,4 +1,4 @@
-package io.ukehi.internal.doctor;
+package io.ukehi.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,0 +1,56 @@
+package io.ukehi.internal.aeron;
+
+import io.ukehi.internal.security.Credentials;
+import io.ukehi.statemachine.ClientIdentity;
+
+/**
+ * Who has sent a message to a member with security.
+ *
+ * @param identity null if it came plain, which a member allows only while its cluster is switched.
+ * @param process  for which answers are sealed: the number of a partner, or that of one of the constants.
+ */
+public record Caller(ClientIdentity identity, long process)
+{
+    public static final Caller PLAIN = new Caller(null, 0);
+    /** Uses the member's own driver, so it could do everything anyway. */
+    public static final Caller LOCAL =
+        new Caller(new ClientIdentity(Credentials.LOCAL_NAME, ClientIdentity.Role.ADMIN), -1);
+
+    /** Of the channels on which members answer clients. */
+    public static final String ALIAS = "ukehi-client";
+
+    /** Whether it has a role, or one that includes it. */
+    public boolean may(final ClientIdentity.Role role)
+    {
+        return null == identity || identity.role().includes(role);
+    }
+
+    /** Whether it may use what was opened by a client, which is null if that came plain. */
+    public boolean mayActFor(final ClientIdentity owner)
+    {
+        return areSame(identity, owner);
+    }
+
+    /** Whether two have one name, or one has none. */
+    public static boolean areSame(final ClientIdentity one, final ClientIdentity other)
+    {
+        return null == one || null == other || one.name().equals(other.name());
+    }
+
+    /**
+     * A channel whose publication is sealed for this caller alone, at any address.
+     *
+     * @param channel that ends with the {@link #ALIAS}.
+     */
+    public String answerChannel(final String channel)
+    {
+        return channel + ":" + process;
+    }
+
+    /** The process that the alias of a channel names; null for a channel to a member. */
+    static Long processOf(final String alias)
+    {
+        return null != alias && alias.startsWith(ALIAS + ":") ?
+            Long.valueOf(alias.substring(ALIAS.length() + 1)) : null;
+    }
+}

@@ -1,0 +1,167 @@
+package io.ukehi.internal.security;
+
+import io.ukehi.statemachine.ClientIdentity.Role;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * One agreement on keys: a connection of TLS 1.3 with certificates on both sides and the ALPN name {@code ukehi/1}.
+ * <pre>
+ *   asker                    member
+ *   offer         --&gt;        opens with its own key from now on
+ *                 &lt;--        role of the asker (1 byte: its ordinal + 1; 0 refuses and ends), offer
+ *   done (1 byte) --&gt;        seals with the asker's key from now on
+ *
+ *   offer: process (8 bytes) | key id (4) | key (32), big-endian
+ * </pre>
+ * Each side offers the key with which the other one seals. So a side never opens with a key that it has not just drawn.
+ */
+final class Agreement
+{
+    /** For the whole connection, however slowly its bytes come. */
+    static final long TIMEOUT_MS = 5_000;
+    static final String PROTOCOL = "ukehi/1";
+
+    private static final int REFUSED = 0;
+    private static final int DONE = 1;
+
+    private final Keyring keyring;
+    private final SSLSocket socket;
+    private final DataInputStream in;
+    private final List<X509Certificate> chain;
+    private final int keyId;
+    private final byte[] secret = new byte[DatagramKey.SECRET_LENGTH];
+    private long otherProcess;
+    private DatagramKey.Sealing sealingKey;
+
+    private Agreement(final Keyring keyring, final Socket tls) throws IOException
+    {
+        this.keyring = keyring;
+        socket = (SSLSocket)tls;
+        final SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[]{"TLSv1.3"});
+        parameters.setApplicationProtocols(new String[]{PROTOCOL});
+        parameters.setNeedClientAuth(true);
+        socket.setSSLParameters(parameters);
+        socket.setTcpNoDelay(true);
+        socket.startHandshake();
+        if (!PROTOCOL.equals(socket.getApplicationProtocol()))
+        {
+            throw new IOException("it does not speak " + PROTOCOL);
+        }
+        chain = Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
+        // No session is resumed, so none is kept.
+        socket.getSession().invalidate();
+        in = new DataInputStream(socket.getInputStream());
+        keyId = keyring.drawKeyId();
+        keyring.random.nextBytes(secret);
+    }
+
+    /** Asks a member on a connection, which the caller closes. */
+    static Partner ask(final Keyring keyring, final Socket connection) throws IOException, GeneralSecurityException
+    {
+        return new Agreement(keyring, keyring.credentials.sockets.createSocket(
+            connection, connection.getInetAddress().getHostAddress(), connection.getPort(), true)).ask();
+    }
+
+    /** Answers on a connection whose first byte was read, and which the caller closes. */
+    static void answer(final Keyring keyring, final Socket connection, final int firstByte)
+        throws IOException, GeneralSecurityException
+    {
+        new Agreement(keyring, keyring.credentials.sockets.createSocket(
+            connection, new ByteArrayInputStream(new byte[]{(byte)firstByte}), true)).answer();
+    }
+
+    private Partner ask() throws IOException, GeneralSecurityException
+    {
+        if (Role.MEMBER != keyring.credentials.admit(chain, Instant.now()).role())
+        {
+            throw new GeneralSecurityException("its certificate does not have the role member");
+        }
+        socket.getOutputStream().write(offer(ByteBuffer.allocate(Long.BYTES + Integer.BYTES + secret.length)));
+        final int role = in.readUnsignedByte();
+        if (REFUSED == role || role > Role.values().length)
+        {
+            throw new GeneralSecurityException("it grants this process's certificate no role");
+        }
+        readOffer();
+        final Partner partner = keyring.admit(chain, otherProcess, keyId, secret);
+        keyring.sealWith(partner, sealingKey);
+        keyring.grantedRole = Role.values()[role - 1];
+        socket.getOutputStream().write(DONE);
+        // To close with unread bytes would reset the connection, and the member might miss the last one.
+        in.read();
+        return partner;
+    }
+
+    private void answer() throws IOException, GeneralSecurityException
+    {
+        readOffer();
+        final Partner partner;
+        final Role role;
+        try
+        {
+            role = keyring.credentials.admit(chain, Instant.now()).role();
+            partner = keyring.admit(chain, otherProcess, keyId, secret);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            socket.getOutputStream().write(REFUSED);
+            throw ex;
+        }
+        if (null == partner.sealingKey)
+        {
+            // Its first datagram may come before its last byte here.
+            keyring.sealWith(partner, sealingKey);
+        }
+        socket.getOutputStream().write(offer(
+            ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + secret.length).put((byte)(role.ordinal() + 1))));
+        if (DONE == in.read())
+        {
+            keyring.sealWith(partner, sealingKey);
+        }
+        socket.shutdownOutput();
+    }
+
+    private byte[] offer(final ByteBuffer message)
+    {
+        return message.putLong(keyring.process).putInt(keyId).put(secret).array();
+    }
+
+    private void readOffer() throws IOException, GeneralSecurityException
+    {
+        otherProcess = in.readLong();
+        final int otherKeyId = in.readInt();
+        final byte[] otherSecret = new byte[secret.length];
+        in.readFully(otherSecret);
+        if (otherKeyId >= 0)
+        {
+            throw new GeneralSecurityException("its key has an invalid id");
+        }
+        sealingKey = new DatagramKey.Sealing(otherKeyId, otherSecret);
+        sealingKey.chain = chain;
+    }
+
+    /** What has gone wrong, for people. */
+    static String reasonOf(final Exception failure)
+    {
+        Throwable cause = failure;
+        while (null != cause.getCause())
+        {
+            cause = cause.getCause();
+        }
+        final String text = null == failure.getMessage() ? "it has closed the connection" : failure.getMessage();
+        return null == cause.getMessage() || text.contains(cause.getMessage()) ?
+            text : text + " (" + cause.getMessage() + ")";
+    }
+}

@@ -1,0 +1,107 @@
+package io.ukehi.internal.security;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.ByteArrayOutputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The little of DER (X.690) and PEM (RFC 7468) that the JDK does not offer. */
+final class Der
+{
+    static final int INTEGER = 0x02;
+    static final int BIT_STRING = 0x03;
+    static final int OCTET_STRING = 0x04;
+    static final int SEQUENCE = 0x30;
+
+    private static final int UTC_TIME = 0x17;
+    private static final int GENERALIZED_TIME = 0x18;
+    private static final Pattern KEY =
+        Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END ");
+
+    private Der()
+    {
+    }
+
+    /** A value of less than 64 KiB: its tag, its length, and its parts. */
+    static byte[] of(final int tag, final byte[]... parts)
+    {
+        final int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0xFF)
+        {
+            out.write(0x82);
+            out.write(length >> Byte.SIZE);
+        }
+        else if (length > 0x7F)
+        {
+            out.write(0x81);
+        }
+        out.write(length);
+        Arrays.stream(parts).forEach(out::writeBytes);
+        return out.toByteArray();
+    }
+
+    static byte[] hex(final String digits)
+    {
+        return HexFormat.of().parseHex(digits);
+    }
+
+    /** RFC 5280, 4.1.2.5: years before 2050 have two digits. */
+    static byte[] time(final Instant time)
+    {
+        final boolean isShort = time.atOffset(ZoneOffset.UTC).getYear() < 2050;
+        return of(isShort ? UTC_TIME : GENERALIZED_TIME, DateTimeFormatter
+            .ofPattern((isShort ? "uu" : "uuuu") + "MMddHHmmss'Z'").withZone(ZoneOffset.UTC).format(time)
+            .getBytes(US_ASCII));
+    }
+
+    static String pem(final String label, final byte[] value)
+    {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder(64, new byte[]{'\n'}).encodeToString(value) +
+            "\n-----END " + label + "-----\n";
+    }
+
+    /** Reads a key as PKCS #8, or in the older forms for RSA and EC that OpenSSL and cert-manager write. */
+    static PrivateKey privateKey(final String pem, final PublicKey publicKey) throws GeneralSecurityException
+    {
+        final Matcher block = KEY.matcher(pem);
+        if (!block.find())
+        {
+            throw new KeyException("the file of the key has no PRIVATE KEY in PEM without a password");
+        }
+        try
+        {
+            final byte[] key = Base64.getMimeDecoder().decode(block.group(2));
+            return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(
+                null == block.group(1) ? key :
+                of(SEQUENCE, of(INTEGER, new byte[1]), algorithmOf(publicKey), of(OCTET_STRING, key))));
+        }
+        catch (final IllegalArgumentException | InvalidKeySpecException ex)
+        {
+            throw new KeyException("the key is damaged, or of another kind than its certificate", ex);
+        }
+    }
+
+    /** The first part of a public key names its algorithm, in less than 128 bytes. */
+    private static byte[] algorithmOf(final PublicKey key)
+    {
+        final byte[] encoded = key.getEncoded();
+        final int begin = 2 + (encoded[1] < 0 ? encoded[1] & 0x7F : 0);
+        return Arrays.copyOfRange(encoded, begin, begin + 2 + encoded[begin + 1]);
+    }
+}

@@ -1,0 +1,141 @@
+package io.ukehi.internal.security;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import org.agrona.CloseHelper;
+
+/**
+ * The member behind one UDP address. This process asks for keys at the same address with TCP: at first, when the keys
+ * are old, when its own files have changed, and when the member is silent, since it may have restarted.
+ */
+public final class KeyLink
+{
+    private static final long SILENCE_NS = SECONDS.toNanos(2);
+    /** A connection that is refused costs little. */
+    private static final long CONNECT_PAUSE_NS = MILLISECONDS.toNanos(100);
+    private static final long HANDSHAKE_PAUSE_NS = SECONDS.toNanos(1);
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+    /** A member that only restarts is no reason for a warning. */
+    private static final long PATIENCE_NS = SECONDS.toNanos(10);
+
+    /** Learns why a member gives no keys. Called by the keyring's threads. */
+    public interface Listener
+    {
+        /**
+         * @param problem   null if there are keys now.
+         * @param isLasting false while the member may only be restarting.
+         */
+        void onAsked(InetSocketAddress address, String problem, boolean isLasting);
+    }
+
+    private final Keyring keyring;
+    private final boolean isPlainAllowed;
+    private final Listener listener;
+    private volatile Partner partner;
+    private volatile long heardNs = System.nanoTime();
+    /** Hands the fields below from the driver's thread to the asking one, and back. */
+    private volatile boolean isAsking;
+    private int agreedRound;
+    private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
+    private long failingSinceNs;
+    private boolean isFailing;
+
+    /** @param isPlainAllowed whether to give up a silent member that gives no keys, since it may now be without any. */
+    public KeyLink(final Keyring keyring, final boolean isPlainAllowed, final Listener listener)
+    {
+        this.keyring = keyring;
+        this.isPlainAllowed = isPlainAllowed;
+        this.listener = listener;
+    }
+
+    /** Null if no member has given keys, or it is a member no longer. */
+    public Partner partner()
+    {
+        final Partner known = partner;
+        return null != known && known.isMember() ? known : null;
+    }
+
+    /** Driver's thread: the partner has answered a datagram. */
+    public void onHeard(final long nowNs)
+    {
+        heardNs = nowNs;
+    }
+
+    /** Driver's thread, before each datagram: begins an agreement if one is due. */
+    public void onSend(final InetSocketAddress address, final long nowNs)
+    {
+        if (isAsking || nowNs - nextAskNs < 0)
+        {
+            return;
+        }
+        final Partner known = partner();
+        if (null == known || known.needsKeys(nowNs, keyring.renewalNs) || nowNs - heardNs > SILENCE_NS ||
+            agreedRound != keyring.round.get())
+        {
+            isAsking = true;
+            try
+            {
+                keyring.workers.execute(() -> ask(address));
+            }
+            catch (final RejectedExecutionException ignore)
+            {
+                // The keyring is closed.
+            }
+        }
+    }
+
+    private void ask(final InetSocketAddress address)
+    {
+        final int round = keyring.round.get();
+        long pauseNs = CONNECT_PAUSE_NS;
+        Future<?> deadline = null;
+        try (Socket socket = new Socket(Proxy.NO_PROXY))
+        {
+            socket.connect(address, CONNECT_TIMEOUT_MS);
+            pauseNs = HANDSHAKE_PAUSE_NS;
+            socket.setSoTimeout((int)Agreement.TIMEOUT_MS);
+            deadline = keyring.timer.schedule(() -> CloseHelper.quietClose(socket), Agreement.TIMEOUT_MS, MILLISECONDS);
+            partner = Agreement.ask(keyring, socket);
+            heardNs = System.nanoTime();
+            agreedRound = round;
+            isFailing = false;
+            pauseNs = CONNECT_PAUSE_NS;
+            listener.onAsked(address, null, false);
+        }
+        catch (final IOException | GeneralSecurityException | RuntimeException ex)
+        {
+            onFailure(address, Agreement.reasonOf(ex), HANDSHAKE_PAUSE_NS == pauseNs);
+        }
+        finally
+        {
+            if (null != deadline)
+            {
+                deadline.cancel(false);
+            }
+            nextAskNs = System.nanoTime() + pauseNs;
+            isAsking = false;
+        }
+    }
+
+    private void onFailure(final InetSocketAddress address, final String reason, final boolean isConnected)
+    {
+        final long nowNs = System.nanoTime();
+        failingSinceNs = isFailing ? failingSinceNs : nowNs;
+        isFailing = true;
+        if (isPlainAllowed && nowNs - heardNs > SILENCE_NS)
+        {
+            partner = null;
+        }
+        listener.onAsked(address, "no keys from " + address.getHostString() + ":" + address.getPort() + " (TCP): " +
+            reason + (isConnected ? ". Its log may say more" : ". It may be down, or without security"),
+            nowNs - failingSinceNs > (isConnected ? HANDSHAKE_PAUSE_NS : PATIENCE_NS));
+    }
+}

@@ -1,0 +1,338 @@
+package io.ukehi.internal.security;
+
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.ukehi.statemachine.ClientIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * The credentials of a process, its partners and their keys. Its own threads agree on keys and read the files again.
+ * The driver's thread finds keys without a lock.
+ */
+public final class Keyring implements AutoCloseable
+{
+    private static final long MAX_KEY_AGE_NS = HOURS.toNanos(24);
+    /** A key that is not the newest ends after so long without a datagram. */
+    private static final long OLD_KEY_NS = MINUTES.toNanos(1);
+    private static final long FORGET_NS = MINUTES.toNanos(10);
+    private static final int MAX_KEYS_OF_PARTNER = 8;
+    /** Strangers can cause warnings, so there are at most so many in a minute. */
+    private static final int MAX_WARNINGS = 32;
+
+    final SecureRandom random = new SecureRandom();
+    final long process = random.nextLong();
+    final long renewalNs;
+    final ExecutorService workers;
+    final ScheduledThreadPoolExecutor timer;
+    volatile Credentials credentials;
+    /** The role that a member has last granted to this process; null before the first agreement. */
+    volatile ClientIdentity.Role grantedRole;
+    /** Links ask for new keys when this has changed. */
+    final AtomicInteger round = new AtomicInteger();
+    private final Path directory;
+    private final int partnerLimit;
+    private final ErrorHandler errors;
+    private final Map<Long, Partner> partners = new ConcurrentHashMap<>();
+    private final Set<String> recentWarnings = ConcurrentHashMap.newKeySet();
+    /** Replaced as a whole. */
+    private volatile Int2ObjectHashMap<DatagramKey.Opening> keys = new Int2ObjectHashMap<>();
+    private long partnerCount;
+    private volatile long askedAgainNs = System.nanoTime() - SECONDS.toNanos(1);
+    private boolean hasReadFailed;
+
+    /**
+     * @param partnerLimit greatest number of partners whose keys are kept; 0 if this process is no member.
+     * @param renewalNs   age at which keys are replaced.
+     * @throws IllegalArgumentException that says what is wrong with the files.
+     */
+    public Keyring(final Path directory, final int partnerLimit, final long renewalNs, final ErrorHandler errors)
+    {
+        this.directory = directory;
+        this.partnerLimit = partnerLimit;
+        this.renewalNs = renewalNs;
+        this.errors = errors;
+        credentials = Credentials.load(directory, partnerLimit > 0);
+        final ThreadFactory threads = Thread.ofPlatform().name("ukehi-keys-", 1).daemon().factory();
+        workers = Executors.newCachedThreadPool(threads);
+        timer = new ScheduledThreadPoolExecutor(1, threads);
+        timer.setRemoveOnCancelPolicy(true);
+        every(1, this::readFiles);
+        every(1, () -> expire(System.nanoTime()));
+        every(MINUTES.toSeconds(1), recentWarnings::clear);
+        every(HOURS.toSeconds(1), () ->
+        {
+            if (credentials.isEndingSoon())
+            {
+                warn("in " + directory + ", " + credentials + ": renew it");
+            }
+        });
+    }
+
+    /** Runs a task now and at an interval, until the end. */
+    public void every(final long seconds, final Runnable task)
+    {
+        timer.scheduleWithFixedDelay(() ->
+        {
+            try
+            {
+                task.run();
+            }
+            catch (final RuntimeException ex)
+            {
+                // Otherwise the task would never run again.
+                errors.onError(ex);
+            }
+        }, 0, seconds, SECONDS);
+    }
+
+    /** Reports a text at most once a minute. Any thread. */
+    public void warn(final String text)
+    {
+        if (!timer.isShutdown() && recentWarnings.size() < MAX_WARNINGS && recentWarnings.add(text))
+        {
+            // The text may quote a stranger's certificate.
+            errors.onError(new SecurityWarning(text.replaceAll("\\p{Cntrl}", "?")));
+        }
+    }
+
+    /** Null if there is none. */
+    public DatagramKey.Opening key(final int id)
+    {
+        return keys.get(id);
+    }
+
+    /** By {@link Partner#number}; null if it is forgotten. */
+    public Partner partner(final long number)
+    {
+        return partners.get(number);
+    }
+
+    /** The role that a member has last granted to this process; null if none has. */
+    public ClientIdentity.Role grantedRole()
+    {
+        return grantedRole;
+    }
+
+    /** Asks all members for new keys, at most once a second. */
+    public void askAgain()
+    {
+        final long nowNs = System.nanoTime();
+        if (nowNs - askedAgainNs >= SECONDS.toNanos(1))
+        {
+            askedAgainNs = nowNs;
+            round.incrementAndGet();
+        }
+    }
+
+    /** An id for a new opening key. */
+    int drawKeyId()
+    {
+        int id;
+        do
+        {
+            id = random.nextInt() | Integer.MIN_VALUE;
+        }
+        while (keys.containsKey(id));
+        return id;
+    }
+
+    /**
+     * Admits a process, and opens its datagrams with a new key. The check is under the lock, so that an agreement which
+     * began with older files cannot bring back a process that the present ones refuse.
+     */
+    synchronized Partner admit(
+        final List<X509Certificate> chain, final long otherProcess, final int keyId, final byte[] secret)
+        throws GeneralSecurityException
+    {
+        final ClientIdentity identity = credentials.admit(chain, Instant.now());
+        if (keys.containsKey(keyId))
+        {
+            throw new GeneralSecurityException("two agreements have drawn the same id");
+        }
+        final Partner partner = partners.values().stream()
+            .filter(known -> known.process == otherProcess && known.name.equals(identity.name()))
+            .findAny().orElseGet(() -> add(identity, otherProcess));
+        final DatagramKey.Opening key = new DatagramKey.Opening(keyId, secret, partner);
+        key.chain = chain;
+        if (partner.openingKeys.size() >= MAX_KEYS_OF_PARTNER)
+        {
+            partner.openingKeys.remove(
+                partner.openingKeys.stream().min(Comparator.comparingLong(old -> old.usedNs - key.sinceNs)).get());
+        }
+        partner.openingKeys.add(key);
+        partner.newestOpeningKey = key;
+        partner.identity = identity;
+        partner.isInDoubt = false;
+        publishKeys();
+        return partner;
+    }
+
+    private Partner add(final ClientIdentity identity, final long otherProcess)
+    {
+        final long nowNs = System.nanoTime();
+        if (ClientIdentity.Role.MEMBER == identity.role())
+        {
+            partners.values().stream().filter(known -> known.name.equals(identity.name()))
+                .forEach(known -> known.isInDoubt = true);
+        }
+        if (partnerLimit > 0 && partners.size() >= partnerLimit)
+        {
+            // One certificate can claim any number of processes, so the name with the most gives way.
+            partners.values().stream().collect(Collectors.groupingBy(known -> known.name)).values().stream()
+                .max(Comparator.comparingInt(List::size)).orElseThrow().stream()
+                .max(Comparator.comparingLong(known -> known.silenceNs(nowNs))).ifPresent(this::forget);
+        }
+        final Partner partner = new Partner(++partnerCount, identity.name(), otherProcess);
+        partners.put(partner.number, partner);
+        return partner;
+    }
+
+    /** Seals with a key from now on, unless its certificate was refused meanwhile. */
+    synchronized void sealWith(final Partner partner, final DatagramKey.Sealing key)
+    {
+        if (null != partner.identity && null != judge(key))
+        {
+            partner.sealingKey = key;
+        }
+    }
+
+    private void dropKeys(final Partner partner)
+    {
+        partner.droppedNs = System.nanoTime();
+        partner.identity = null;
+        partner.sealingKey = null;
+        partner.newestOpeningKey = null;
+        partner.openingKeys.clear();
+    }
+
+    private void forget(final Partner partner)
+    {
+        dropKeys(partner);
+        partners.remove(partner.number);
+    }
+
+    private void publishKeys()
+    {
+        final Int2ObjectHashMap<DatagramKey.Opening> all = new Int2ObjectHashMap<>();
+        partners.values().forEach(partner -> partner.openingKeys.forEach(key -> all.put(key.id, key)));
+        keys = all;
+    }
+
+    synchronized void expire(final long nowNs)
+    {
+        boolean hasChanged = false;
+        for (final Partner partner : partners.values())
+        {
+            hasChanged |= partner.openingKeys.removeIf(key -> nowNs - key.sinceNs > MAX_KEY_AGE_NS ||
+                nowNs - key.usedNs > (key == partner.newestOpeningKey ? FORGET_NS : OLD_KEY_NS));
+            if (null != partner.sealingKey && nowNs - partner.sealingKey.sinceNs > MAX_KEY_AGE_NS)
+            {
+                partner.sealingKey = null;
+            }
+            // A partner that was refused may come back at once with another certificate, and still owns its streams.
+            if (partner.openingKeys.isEmpty() && nowNs - partner.droppedNs > OLD_KEY_NS)
+            {
+                forget(partner);
+            }
+        }
+        if (hasChanged)
+        {
+            publishKeys();
+        }
+    }
+
+    private void readFiles()
+    {
+        try
+        {
+            final Credentials.Texts texts = Credentials.Texts.read(directory);
+            if (!texts.equals(credentials.texts))
+            {
+                // New roles take effect even if they refuse this process, or its certificate has expired.
+                final Credentials next = new Credentials(texts);
+                final boolean isOnlyRoles = texts.certificate().equals(credentials.texts.certificate()) &&
+                    texts.authorities().equals(credentials.texts.authorities());
+                replace(isOnlyRoles ? next : next.check(partnerLimit > 0));
+            }
+            hasReadFailed = false;
+        }
+        catch (final IOException | GeneralSecurityException ex)
+        {
+            // Files are replaced one after the other, so they need not fit together at the first look.
+            if (hasReadFailed)
+            {
+                warn("the earlier certificates and roles stay in force, because in " + directory + ", " +
+                    ex.getMessage());
+            }
+            hasReadFailed = true;
+        }
+    }
+
+    /**
+     * Judges each key by the certificate with which it was agreed. A thief of an old certificate can claim the process
+     * of its owner, and must not gain from the owner's new one.
+     */
+    private synchronized void replace(final Credentials next)
+    {
+        credentials = next;
+        for (final Partner partner : partners.values())
+        {
+            if (partner.openingKeys.removeIf(key -> null == judge(key)) && partner.openingKeys.isEmpty())
+            {
+                // If it still runs it asks again, and a refusal is reported then.
+                dropKeys(partner);
+            }
+            else if (!partner.openingKeys.isEmpty())
+            {
+                partner.newestOpeningKey = partner.openingKeys.getLast();
+                partner.identity = judge(partner.newestOpeningKey);
+            }
+            if (null != partner.sealingKey && null == judge(partner.sealingKey))
+            {
+                partner.sealingKey = null;
+            }
+        }
+        publishKeys();
+        round.incrementAndGet();
+    }
+
+    /** Null if the present files refuse the certificate of a key. One that has only expired since then passes. */
+    private ClientIdentity judge(final DatagramKey key)
+    {
+        try
+        {
+            return credentials.admit(key.chain, key.agreed);
+        }
+        catch (final GeneralSecurityException ignore)
+        {
+            return null;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        timer.shutdownNow();
+        workers.shutdownNow();
+    }
+}

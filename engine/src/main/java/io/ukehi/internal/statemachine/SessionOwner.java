@@ -1,0 +1,49 @@
+package io.ukehi.internal.statemachine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ukehi.statemachine.ClientIdentity;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Who has opened a session, in entries and snapshots: the ordinal of the role (1 byte), the length of the name (1), and
+ * the name in UTF-8. A client without a certificate takes no bytes.
+ */
+public final class SessionOwner
+{
+    static final int MAX_LENGTH = 2 + ClientIdentity.MAX_NAME_LENGTH;
+
+    private static final ClientIdentity.Role[] ROLES = ClientIdentity.Role.values();
+
+    private SessionOwner()
+    {
+    }
+
+    /** Returns the end of what was written. The owner may be null. */
+    public static int write(final ClientIdentity owner, final MutableDirectBuffer buffer, final int offset)
+    {
+        if (null == owner)
+        {
+            return offset;
+        }
+        final byte[] name = owner.name().getBytes(UTF_8);
+        buffer.putByte(offset, (byte)owner.role().ordinal());
+        buffer.putByte(offset + 1, (byte)name.length);
+        buffer.putBytes(offset + 2, name);
+        return offset + 2 + name.length;
+    }
+
+    /** Null if the bytes begin with no owner, on every replica alike. The length may be negative. */
+    static ClientIdentity read(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length < 2)
+        {
+            return null;
+        }
+        final int role = buffer.getByte(offset) & 0xFF;
+        final int nameLength = buffer.getByte(offset + 1) & 0xFF;
+        return role >= ROLES.length || 2 + nameLength > Math.min(length, MAX_LENGTH) ? null :
+            new ClientIdentity(buffer.getStringWithoutLengthUtf8(offset + 2, nameLength), ROLES[role]);
+    }
+}

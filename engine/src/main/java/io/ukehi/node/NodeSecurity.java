@@ -1,0 +1,65 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.OwnHost;
+import io.ukehi.internal.http.HttpAddress;
+import java.net.InetSocketAddress;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Opens a member's security, and decides whether its agreements on keys share a TCP port with HTTP. */
+final class NodeSecurity
+{
+    /** Keys are kept for processes that have ended, too. */
+    private static final int PARTNERS_FOR_EACH_SESSION = 4;
+    private static final int MORE_PARTNERS = 64;
+
+    private NodeSecurity()
+    {
+    }
+
+    /**
+     * @return null with security off.
+     * @throws NetworkException if a port cannot be used.
+     */
+    static DriverSecurity open(final NodeContext context, final ErrorLog errors)
+    {
+        if (!context.isSecured())
+        {
+            return null;
+        }
+        final NodeAddress own = context.listen();
+        OwnHost.await(context.memberId(), own.host(), context.bootstrapTimeoutNs(), SystemNanoClock.INSTANCE, errors);
+        final DriverSecurity security = new DriverSecurity(context.securityDirectoryName(),
+            MORE_PARTNERS + PARTNERS_FOR_EACH_SESSION * context.sessionLimit() * context.groups(),
+            context.securityPlain(), errors);
+        final InetSocketAddress forClients = new InetSocketAddress(own.host(), own.clientPort());
+        final InetSocketAddress http =
+            context.isHttpOn() ? HttpAddress.parse(context.httpEndpoint(), own.clientPort()) : null;
+        try
+        {
+            security.listen(new InetSocketAddress(own.host(), own.peerPort()),
+                null != http && isShared(http, forClients) && isWildcard(http) ? http : forClients);
+            return security;
+        }
+        catch (final NetworkException ex)
+        {
+            security.close();
+            throw ex;
+        }
+    }
+
+    /** Whether only one socket can listen at two addresses. */
+    static boolean isShared(final InetSocketAddress one, final InetSocketAddress other)
+    {
+        return one.getPort() == other.getPort() && !one.isUnresolved() &&
+            (one.equals(other) || isWildcard(one) || isWildcard(other));
+    }
+
+    private static boolean isWildcard(final InetSocketAddress address)
+    {
+        return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+    }
+}

@@ -1,0 +1,493 @@
+package io.ukehi.node;
+
+import static io.ukehi.node.TestCluster.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.Aeron;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.ukehi.client.AdminAnswer;
+import io.ukehi.client.ClientConfigurationException;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.security.Pki;
+import io.ukehi.internal.transport.ClientGateway;
+import io.ukehi.internal.transport.ClientHandler;
+import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeCounters.Kind;
+import io.ukehi.statemachine.ClientIdentity;
+import io.ukehi.statemachine.ClientIdentity.Role;
+import io.ukehi.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members with security and their clients, in this process and on loopback. */
+class SecurityTest
+{
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final String SECRET = "a value that only members may read";
+
+    @TempDir
+    Path directory;
+    private final List<AutoCloseable> parts = new ArrayList<>();
+    private Pki pki;
+    private TestCluster cluster;
+
+    @BeforeEach
+    void issue() throws Exception
+    {
+        pki = new Pki(directory.resolve("pki"));
+        for (int id = 1; id <= 3; id++)
+        {
+            pki.issue("host" + id, Role.MEMBER);
+        }
+        pki.issue("grafana", Role.READ);
+        pki.issue("shop", Role.WRITE);
+        pki.issue("ops", Role.ADMIN);
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(parts.reversed());
+    }
+
+    private <T extends AutoCloseable> T own(final T part)
+    {
+        parts.add(part);
+        return part;
+    }
+
+    private NodeContext secure(final NodeContext context)
+    {
+        return context.securityDirectoryName(pki.of("host" + context.memberId()).toString()).httpEndpoint("localhost");
+    }
+
+    private UkehiNode start(final int size, final UnaryOperator<NodeContext> settings) throws IOException
+    {
+        cluster = own(new TestCluster(directory, size)).settings(settings).start();
+        return cluster.awaitLeader();
+    }
+
+    private int clientPort(final int id)
+    {
+        return cluster.node(id).context().ownAddress().clientPort();
+    }
+
+    private int peerPort()
+    {
+        return cluster.node(1).context().ownAddress().peerPort();
+    }
+
+    /** @param name of the certificate; null for none. */
+    private ClientContext client(final String name)
+    {
+        return new ClientContext().embeddedDriver(true)
+            .securityDirectoryName(null == name ? null : pki.of(name).toString())
+            .endpoints(IntStream.rangeClosed(1, cluster.size()).mapToObj(id -> id + "=localhost:" + clientPort(id))
+                .collect(Collectors.joining(",")));
+    }
+
+    private ClientContext client(final String name, final int port)
+    {
+        return client(name).endpoints("1=127.0.0.1:" + port);
+    }
+
+    /** By HTTP, which shares its port with the agreements on keys. */
+    private long drops(final String reason)
+    {
+        try (InputStream in = URI.create("http://localhost:" + clientPort(1) + "/metrics").toURL().openStream())
+        {
+            return new String(in.readAllBytes(), ISO_8859_1).lines()
+                .filter(line -> line.contains("reason=\"" + reason + "\""))
+                .mapToLong(line -> (long)Double.parseDouble(line.replaceFirst(".* ", ""))).findAny().orElseThrow();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private void repeat(final List<byte[]> datagrams, final int port, final String reason) throws IOException
+    {
+        final long before = drops(reason);
+        try (DatagramSocket socket = new DatagramSocket())
+        {
+            for (final byte[] datagram : datagrams)
+            {
+                socket.send(new DatagramPacket(datagram, datagram.length, InetAddress.getLoopbackAddress(), port));
+            }
+        }
+        await(() -> drops(reason) >= before + datagrams.size());
+    }
+
+    /** Polls a client that gets nowhere until the member has dropped something more. */
+    private void awaitRefusal(final UkehiClient client, final String reason)
+    {
+        final long before = drops(reason);
+        await(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) >= 0 &&
+            drops(reason) > before);
+    }
+
+    private static boolean showSecret(final List<byte[]> datagrams)
+    {
+        return datagrams.stream().anyMatch(datagram -> new String(datagram, ISO_8859_1).contains(SECRET));
+    }
+
+    private List<byte[]> recordSession(final String name) throws IOException
+    {
+        try (PortRelay relay = new PortRelay(clientPort(1)))
+        {
+            try (UkehiClient client = UkehiClient.connect(client(name, relay.port)))
+            {
+                new KvClient(client).put("key", SECRET);
+            }
+            await(() -> 0 == cluster.node(1).counter(Kind.SESSION_COUNT));
+            return List.copyOf(relay.datagrams);
+        }
+    }
+
+    @Test
+    void shouldApplyNothingWhenASessionIsRepeatedPlainOrSealed() throws Exception
+    {
+        start(1, context -> context);
+        final List<byte[]> plain = recordSession(null);
+        assertTrue(showSecret(plain));
+        assertTrue(plain.stream().allMatch(datagram -> 0 == datagram[4]), "without security all are Aeron's own");
+        cluster.stop(1);
+        cluster.settings(this::secure).start(1);
+        final UkehiNode node = cluster.awaitLeader();
+        final List<byte[]> sealed = recordSession("shop");
+        assertFalse(showSecret(sealed));
+        TestCluster.put(node, "key", "later");
+
+        repeat(plain, clientPort(1), "plain");
+        repeat(plain, peerPort(), "plain");
+        // The last one may have been on its way when the relay was closed.
+        repeat(sealed.subList(0, sealed.size() - 1), clientPort(1), "repeated");
+        repeat(sealed, peerPort(), "not_allowed");
+        assertEquals("later", TestCluster.get(node, "key"));
+        cluster.stop(1);
+        final UkehiNode again = cluster.start(1);
+        cluster.awaitLeader();
+        repeat(sealed, clientPort(1), "no_key");
+        assertEquals("later", TestCluster.get(again, "key"));
+        assertEquals(0, again.counter(Kind.SESSION_COUNT));
+        await(() -> again.counter(Kind.DROP_COUNT) >= sealed.size());
+        final Path files = Path.of(again.context().aeronDirectoryName());
+        assertEquals(0, files.resolve("images").toFile().list().length);
+        for (final Path part : List.of(files, files.resolve("images"), files.resolve("publications")))
+        {
+            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(part)));
+        }
+    }
+
+    @Test
+    void shouldLetEachRoleDoOnlyWhatItMay() throws Exception
+    {
+        final UkehiNode node = start(1, this::secure);
+        final UkehiClient shop = own(UkehiClient.connect(client("shop")));
+        new KvClient(shop).put("key", "1");
+        final UkehiClient reader = own(UkehiClient.openForQueries(client("grafana")));
+        assertEquals("1", new KvClient(reader).get("key"));
+        assertEquals(1, reader.members(TIMEOUT_NS).size());
+        assertEquals(node.term(), reader.status(1, TIMEOUT_NS).term());
+        assertTrue(assertThrows(UkehiClientException.class, () -> new KvClient(reader).put("key", "2"))
+            .getMessage().contains("role read"));
+        try (UkehiClient insisting = UkehiClient.open(client("grafana")))
+        {
+            awaitRefusal(insisting, "not_allowed");
+            awaitRefusal(insisting, "not_allowed");
+            assertEquals(0, insisting.sessionId());
+        }
+        for (final UkehiClient client : List.of(reader, shop))
+        {
+            assertEquals(AdminCode.INVALID, client.takeSnapshot(1, TIMEOUT_NS));
+            assertEquals(AdminCode.INVALID, client.stepDown(TIMEOUT_NS));
+            for (final AdminAnswer answer : List.of(
+                client.removeMember(1, TIMEOUT_NS), client.promote(1, TIMEOUT_NS),
+                client.addMember("2=localhost:1:2", TIMEOUT_NS), client.addLearner("2=localhost:1:2", TIMEOUT_NS),
+                client.replaceMember(1, "2=localhost:1:2", TIMEOUT_NS)))
+            {
+                assertTrue(answer.text().contains("needs the role admin"), answer::toString);
+            }
+        }
+        final UkehiClient ops = own(UkehiClient.openForQueries(client("ops")));
+        assertNotEquals(AdminCode.INVALID, ops.takeSnapshot(1, TIMEOUT_NS));
+
+        // This client has its session, and does not know that it may no longer write.
+        Pki.put(pki.of("host1").resolve("roles"), "ops write\nshop read\ngrafana write\n");
+        await(() -> AdminCode.INVALID == ops.takeSnapshot(1, TIMEOUT_NS));
+        final UnsafeBuffer command = TestCluster.putCommand("key", "3");
+        final long before = drops("not_allowed");
+        assertTrue(shop.offer(command, 0, command.capacity()) > 0);
+        shop.flush();
+        await(() -> drops("not_allowed") > before);
+        assertEquals("1", TestCluster.get(node, "key"));
+        await(() -> isStored(reader));
+    }
+
+    private static boolean isStored(final UkehiClient client)
+    {
+        try
+        {
+            return new KvClient(client).put("other", "1") > 0;
+        }
+        catch (final UkehiClientException refused)
+        {
+            return false;
+        }
+    }
+
+    @Test
+    void shouldWriteNoNameWhileOlderMembersCanTakePart() throws Exception
+    {
+        final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();
+        start(1, context -> secure(context).securityPlain(true)
+            .stateMachine((header, buffer, offset, length, reply) -> senders.add(header.client())));
+        own(UkehiClient.connect(client("shop"))).request(new byte[1]);
+        assertNull(senders.getFirst());
+    }
+
+    @Test
+    void shouldAnswerAHealthCheckWhenSilentConnectionsFillThePort() throws Exception
+    {
+        start(1, this::secure);
+        for (int i = 0; i < 150; i++)
+        {
+            own(new Socket(InetAddress.getLoopbackAddress(), clientPort(1)));
+        }
+        assertEquals(0, drops("forged"));
+    }
+
+    @Test
+    void shouldEndAConnectionWhenItsClientIdTurnsOutToBeAnothers() throws Exception
+    {
+        final NodeContext context = new TestCluster(directory, 1).context(1).conclude();
+        final String files = directory.resolve("driver").toString();
+        own(MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(files).threadingMode(ThreadingMode.SHARED)
+            .termBufferSparseFile(true)));
+        final Aeron aeron = own(Aeron.connect(new Aeron.Context().aeronDirectoryName(files)));
+        final ClientGateway gateway = own(new ClientGateway(aeron, context.gatewayConfig(), new DropCounters(),
+            own(new DriverSecurity(pki.of("host1").toString(), 1, false, Throwable::printStackTrace))));
+        final ClientIdentity[] owner = {null};
+        final ClientHandler handler = (ClientHandler)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{ClientHandler.class},
+            (proxy, method, arguments) -> "sessionOwner".equals(method.getName()) ? owner[0] : null);
+        final UkehiClient client = own(UkehiClient.openForQueries(
+            new ClientContext().aeron(aeron).endpoints("1=ipc").responseChannel("aeron:ipc")));
+        await(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) +
+            gateway.doWork(System.nanoTime()) + gateway.poll(handler, 8) >= 0 && 1 == gateway.sessionCount());
+        final long clientId = (Long)field(field(field(field(client, "core"), "transport"), "adapter"), "clientId");
+        owner[0] = new ClientIdentity("shop", Role.WRITE);
+        assertEquals(AsyncPublication.LOST,
+            gateway.stream(clientId, 1, 0, 0, 0, StreamCode.values()[0], new UnsafeBuffer(new byte[1]), 0, 1));
+        assertEquals(0, gateway.sessionCount());
+    }
+
+    @Test
+    void shouldHearNoClientWithoutKeysOrAtThePeerPortOrWithAnothersId() throws Exception
+    {
+        final UkehiNode node = start(1, this::secure);
+        try (UkehiClient plain = UkehiClient.open(client(null)))
+        {
+            awaitRefusal(plain, "plain");
+        }
+        try (UkehiClient misdirected = UkehiClient.open(client("ops", peerPort())))
+        {
+            awaitRefusal(misdirected, "not_allowed");
+        }
+        try (PortRelay relay = new PortRelay(clientPort(1)))
+        {
+            relay.isTcpBlocked = true;
+            assertTrue(assertThrows(ClientTimeoutException.class, () -> UkehiClient.connect(
+                client("shop", relay.port).connectTimeout(Duration.ofMillis(700)))).getMessage().contains("no keys"));
+            assertEquals(0, relay.datagrams.size());
+        }
+        assertEquals(0, node.counter(Kind.SESSION_COUNT));
+
+        // After the restart the member knows the owner only from its snapshot.
+        final UkehiClient shop = own(UkehiClient.connect(client("shop")));
+        final Object clientId = field(field(field(field(shop, "core"), "transport"), "adapter"), "clientId");
+        node.takeSnapshot();
+        await(() -> node.counter(Kind.SNAPSHOT_INDEX) >= shop.sessionId());
+        cluster.stop(1);
+        final UkehiNode again = cluster.start(1);
+        cluster.awaitLeader();
+        final UkehiClient other = own(UkehiClient.open(client("ops")));
+        for (final String part : List.of("adapter", "requests"))
+        {
+            final Object target = field(field(field(other, "core"), "transport"), part);
+            final Method setter = target.getClass().getDeclaredMethod("clientId", long.class);
+            setter.setAccessible(true);
+            setter.invoke(target, clientId);
+        }
+        awaitRefusal(other, "not_allowed");
+        assertEquals(0, again.counter(Kind.SESSION_COUNT));
+        final long sessionId = shop.sessionId();
+        new KvClient(shop).put("key", "1");
+        assertEquals(sessionId, shop.sessionId());
+    }
+
+    private static Object field(final Object holder, final String name) throws ReflectiveOperationException
+    {
+        final Field field = holder.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(holder);
+    }
+
+    @Test
+    void shouldTellTheStateMachineWhoHasSentEachCommand() throws Exception
+    {
+        final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();
+        final StateMachine recorder = (header, buffer, offset, length, reply) -> senders.add(header.client());
+        final UkehiNode node = start(1, context -> secure(context).stateMachine(recorder));
+        // Each gets its own answers at an address that the one before has used.
+        final String address = "127.0.0.1:" + FreePorts.draw(1)[0];
+        for (final ClientContext context : List.of(
+            client("shop").responseChannel(address), client("ops").responseChannel(address),
+            new ClientContext().endpoints("1=ipc").aeronDirectoryName(node.context().aeronDirectoryName())))
+        {
+            try (UkehiClient client = UkehiClient.connect(context))
+            {
+                client.request(new byte[1]);
+            }
+        }
+        node.submit(new byte[1]).get(10, TimeUnit.SECONDS);
+        assertEquals(List.of(new ClientIdentity("shop", Role.WRITE), new ClientIdentity("ops", Role.ADMIN),
+            new ClientIdentity("local", Role.ADMIN)), senders.subList(0, 3));
+        assertNull(senders.get(3));
+        cluster.stop(1);
+        cluster.start(1);
+        await(() -> 8 == senders.size());
+        assertEquals(senders.subList(0, 4), senders.subList(4, 8), "from the log");
+    }
+
+    @Test
+    void shouldGoOnWhenDatagramsAreLostAndTcpIsBlocked() throws Exception
+    {
+        start(1, this::secure);
+        final PortRelay relay = own(new PortRelay(clientPort(1)));
+        final KvClient store = new KvClient(own(UkehiClient.connect(client("shop", relay.port))));
+        relay.isTcpBlocked = true;
+        relay.loss = 0.2;
+        // New files make the client ask for new keys.
+        pki.issue("shop", Role.WRITE);
+        final int before = relay.connectionCount.get();
+        for (int i = 0; i < 3 || relay.connectionCount.get() == before; i++)
+        {
+            final String value = Integer.toString(i).repeat(20_000);
+            store.put("key", value);
+            assertEquals(value, store.get("key"));
+        }
+        store.put("key", "last");
+        assertEquals(0, drops("forged") + drops("repeated") + drops("no_key"));
+    }
+
+    @Test
+    void shouldTakeAMemberBackAfterARestartAndAtAnotherAddress() throws Exception
+    {
+        final UkehiNode leader = start(3, this::secure);
+        final long term = leader.term();
+        final int id = leader.context().memberId() % 3 + 1;
+        final KvClient store = new KvClient(own(UkehiClient.connect(client("shop"))));
+        cluster.stop(id);
+        final long index = store.put("key", "x".repeat(500_000));
+        cluster.start(id);
+        await(() -> cluster.allHave(Kind.APPLIED_INDEX, index));
+
+        cluster.stop(id);
+        final String moved = cluster.move(id);
+        cluster.start(id);
+        assertTrue(leader.addMember(moved).get(10, TimeUnit.SECONDS).isSuccess());
+        final long later = store.put("key", "y");
+        await(() -> cluster.allHave(Kind.APPLIED_INDEX, later));
+        assertEquals(term, leader.term());
+    }
+
+    @Test
+    void shouldKeepTheSessionOfALocalClientWhenAnotherMemberLeads() throws Exception
+    {
+        final UkehiNode first = start(3, this::secure);
+        final int id = first.context().memberId();
+        final UkehiClient client = own(UkehiClient.connect(
+            new ClientContext().endpoints(id + "=ipc").aeronDirectoryName(first.context().aeronDirectoryName())));
+        final long sessionId = client.sessionId();
+        for (final int next : List.of(id % 3 + 1, id))
+        {
+            assertEquals(AdminCode.STARTED, client.transferLeadership(next, TIMEOUT_NS));
+            new KvClient(client).put("key", "1");
+            assertEquals(sessionId, client.sessionId());
+        }
+    }
+
+    @Test
+    void shouldServeSeveralGroupsWithOneSetOfKeys() throws Exception
+    {
+        final int[] ports = FreePorts.draw(2);
+        own(UkehiGroups.launch(id -> secure(new NodeContext().memberId(1)).groups(2)
+            .members("1=localhost:" + ports[0] + ":" + ports[1]).segmentLength(2 * 1024 * 1024)
+            .dataDirectory(directory.resolve("groups")).stateMachine(new KvStateMachine())));
+        final KvClient store = new KvClient(own(UkehiClient.connect(new ClientContext().groups(2).groupId(1)
+            .endpoints("1=localhost:" + ports[1]).securityDirectoryName(pki.of("shop").toString()))));
+        store.put("key", "1");
+        assertEquals("1", store.get("key"));
+    }
+
+    @Test
+    void shouldRefuseSettingsThatWouldBypassSecurity() throws Exception
+    {
+        cluster = new TestCluster(directory, 1).settings(this::secure);
+        for (final NodeContext context : List.of(
+            cluster.context(1).driverMode(DriverMode.EXTERNAL).aeronDirectoryName("driver"),
+            cluster.context(1).securityDirectoryName(pki.of("shop").toString())))
+        {
+            assertTrue(assertThrows(ConfigurationException.class, context::conclude).getMessage()
+                .contains(NodeContext.SECURITY_DIR_PROP_NAME));
+        }
+        assertTrue(assertThrows(ClientConfigurationException.class, new ClientContext().endpoints("1=localhost:1")
+            .aeronDirectoryName("driver").securityDirectoryName(pki.of("shop").toString())::conclude).getMessage()
+            .contains(ClientContext.SECURITY_DIR_PROP_NAME));
+    }
+}
