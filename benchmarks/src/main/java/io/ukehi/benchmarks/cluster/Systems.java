@@ -18,6 +18,7 @@ final class Systems
     {
         BY_NAME.put("aeron-echo", RawAeronSystem::new);
         BY_NAME.put("ukehi", () -> new UkehiSystem("ukehi", Threading.NODE_THREAD));
+        BY_NAME.put(UkehiSystem.SECURE, () -> new UkehiSystem(UkehiSystem.SECURE, Threading.NODE_THREAD));
         BY_NAME.put("ukehi-driver-thread",
             () -> new UkehiSystem("ukehi-driver-thread", Threading.DRIVER_THREAD));
         BY_NAME.put("ukehi-two-threads",

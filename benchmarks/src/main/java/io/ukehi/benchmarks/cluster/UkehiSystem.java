@@ -8,13 +8,24 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.security.Authority;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.statemachine.ClientIdentity;
+import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
+import java.io.IOException;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -24,6 +35,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Ukehi, as an application embeds it. */
 final class UkehiSystem implements EchoSystem
 {
+    /** The title of the system whose members and client have certificates. */
+    static final String SECURE = "ukehi-secure";
+
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
     private static final int FRAGMENT_LIMIT = 256;
@@ -113,6 +127,7 @@ final class UkehiSystem implements EchoSystem
             .idleStrategyName(settings.idleOr(NodeContext.Idle.WAIT))
             .readLease(Consistency.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
+            .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
             .snapshotEntries(0)
             .snapshotLength(SNAPSHOT_INTERVAL_LENGTH)
             .stateMachine(new EchoStateMachine(Tap.PUSH == tap));
@@ -137,6 +152,29 @@ final class UkehiSystem implements EchoSystem
                 node.close();
             }
         };
+    }
+
+    /** Issues one, and returns its directory; null for a system without security. */
+    private synchronized String certificate(final ClusterSettings settings, final String name, final Role role)
+    {
+        if (!SECURE.equals(title))
+        {
+            return null;
+        }
+        final Path pki = settings.directoryOf(title, 1).resolveSibling(title + "-pki");
+        // Members in several processes start at the same time, and the first one makes the authority.
+        try (FileChannel lock = FileChannel.open(
+            Files.createDirectories(pki).resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE))
+        {
+            lock.lock();
+            new Authority(pki).issue(pki.resolve(name), new ClientIdentity(name, role),
+                Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(1, ChronoUnit.DAYS));
+            return pki.resolve(name).toString();
+        }
+        catch (final IOException | GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("cannot make certificates in " + pki, ex);
+        }
     }
 
     private DriverMode driverMode(final ClusterSettings settings)
@@ -204,7 +242,8 @@ final class UkehiSystem implements EchoSystem
     /** @param connection to the driver of all, or null if the client has its own. */
     private ClientContext context(final ClusterSettings settings, final Drivers.Connection connection)
     {
-        final ClientContext context = new ClientContext().endpoints(endpoints(settings)).fragmentLimit(FRAGMENT_LIMIT);
+        final ClientContext context = new ClientContext().endpoints(endpoints(settings)).fragmentLimit(FRAGMENT_LIMIT)
+            .securityDirectoryName(certificate(settings, "client", Role.WRITE));
         return null == connection ?
             context.embeddedDriver(true).useDriverInvoker(Threading.DRIVER_THREAD != threading) :
             context.aeron(connection.aeron());
