@@ -130,8 +130,8 @@ final class BackupCommand extends ClusterCommand
         final String given = null == token ? cluster.local().get(NodeContext.HTTP_TOKEN_PROP_NAME, "") : token;
         if (given.isEmpty())
         {
-            throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them, " +
-                "and --token or UKEHI_HTTP_TOKEN here");
+            throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them " +
+                "(in a program also ukehi.http.endpoint), and --token or UKEHI_HTTP_TOKEN here");
         }
         return given.startsWith("@") ? Files.readString(Path.of(given.substring(1))).strip() : given;
     }

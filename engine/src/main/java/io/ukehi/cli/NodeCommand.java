@@ -103,6 +103,7 @@ final class NodeCommand implements Callable<Integer>
             {
                 throw new IllegalStateException("the node has stopped: " + EventLine.describe(groups.failure()));
             }
+            reporters.forEach(RoleReporter::report);
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() + ": stopping"));
         }
         return 0;
