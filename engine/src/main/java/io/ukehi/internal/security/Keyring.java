@@ -174,6 +174,12 @@ public final class Keyring implements AutoCloseable
             .findAny().orElseGet(() -> add(identity, otherProcess));
         final DatagramKey.Opening key = new DatagramKey.Opening(keyId, secret, partner);
         key.chain = chain;
+        if (!identity.equals(partner.identity))
+        {
+            // Two certificates may have one name, and any process can claim the number of another.
+            partner.openingKeys.clear();
+            partner.sealingKey = null;
+        }
         if (partner.openingKeys.size() >= MAX_KEYS_OF_PARTNER)
         {
             partner.openingKeys.remove(
@@ -207,10 +213,10 @@ public final class Keyring implements AutoCloseable
         return partner;
     }
 
-    /** Seals with a key from now on, unless its certificate was refused meanwhile. */
+    /** Seals with a key from now on, unless its certificate was refused or replaced by one of another role. */
     synchronized void sealWith(final Partner partner, final DatagramKey.Sealing key)
     {
-        if (null != partner.identity && null != judge(key))
+        if (null != partner.identity && partner.identity.equals(judge(key)))
         {
             partner.sealingKey = key;
         }

@@ -270,6 +270,16 @@ class AgreementTest
     }
 
     @Test
+    void shouldGiveNoKeyTheRoleOfAnotherCertificateWithTheSameName() throws Exception
+    {
+        final int writersId = ask(client).sealingKey().id;
+        useUnchecked(pki.issue("shop", Role.ADMIN));
+        final int adminsId = ask(client).sealingKey().id;
+        assertEquals(Role.ADMIN, member.key(adminsId).sender.identity.role());
+        assertNull(member.key(writersId));
+    }
+
+    @Test
     void shouldLeaveNoSessionToResume() throws Exception
     {
         ask(client);
