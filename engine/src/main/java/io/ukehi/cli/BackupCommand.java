@@ -71,7 +71,7 @@ final class BackupCommand extends ClusterCommand
         {
             throw noAnswer();
         }
-        final List<ClientContext> groups = cluster.contexts();
+        final List<ClientContext> groups = cluster.contextsOfKeys();
         BackupFile.print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret)), output);
         return 0;
     }

@@ -54,7 +54,7 @@ final class StatusSource implements AutoCloseable
                 cluster.onGroupCount(0);
             }
         }
-        contexts = cluster.contexts();
+        contexts = cluster.contextsOfKeys();
         clients = new UkehiClient[contexts.size()];
     }
 

@@ -1,7 +1,6 @@
 package io.ukehi.partition;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import java.util.ArrayList;
@@ -105,8 +104,9 @@ public final class GroupClients implements AutoCloseable
             second.groupCount(TimeUnit.MILLISECONDS.toNanos(500));
             return true;
         }
-        catch (final ClientTimeoutException ignore)
+        catch (final UkehiClientException ignore)
         {
+            // No answer, or the first client has the one port that the settings allow for answers.
             return false;
         }
     }

@@ -164,6 +164,7 @@ class GroupCommandsTest
         {
             run(0, "put", "a", "1");
             run(0, "put", "b", "1");
+            assertEquals(2, run(0, "export").lines().count());
             run(0, "delete", "--all");
         }
         finally

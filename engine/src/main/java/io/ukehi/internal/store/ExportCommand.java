@@ -26,7 +26,7 @@ public final class ExportCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        try (StoreScan scan = new StoreScan(cluster.contexts(), Arguments.bytes(prefix), false))
+        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), false))
         {
             for (KvEntry entry = scan.next(); null != entry && !System.out.checkError(); entry = scan.next())
             {
