@@ -229,11 +229,14 @@ class AgreementTest
         {
             socket.getOutputStream().write(22);
         }
-        await(() -> !isAnswered());
-        for (final Socket socket : silent)
+        // One of these is closed if an agreement still has a place at that moment. Others then take its place.
+        while (isAnswered())
         {
-            socket.shutdownOutput();
+            assertTrue(silent.size() < 48, "an address has fewer places than all together");
+            silent.add(connect());
+            silent.getLast().getOutputStream().write(22);
         }
+        CloseHelper.quietCloseAll(silent);
         await(this::isAnswered);
     }
 
