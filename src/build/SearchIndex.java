@@ -1,15 +1,14 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
- * Prepares what the rendered manual has beside its pages: the images, and the text of all sections as a script, which
- * manual.js searches. Run by {@code mvnw site}.
+ * Prepares what the rendered manual has beside its pages: the text of all sections as a script, which manual.js
+ * searches. Run by {@code mvnw site}.
  */
 public final class SearchIndex
 {
@@ -33,23 +32,6 @@ public final class SearchIndex
         final Path target = Path.of(args[1]);
         Files.createDirectories(target.resolve("js"));
         Files.writeString(target.resolve("js/search-index.js"), sections.toString());
-        final Path images = Path.of(args[0], "images");
-        if (Files.isDirectory(images))
-        {
-            copy(images, target.resolve("images"));
-        }
-    }
-
-    private static void copy(final Path from, final Path to) throws IOException
-    {
-        Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(from))
-        {
-            for (final Path file : files.toList())
-            {
-                Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
     }
 
     private static void addPage(final Path page, final StringJoiner sections) throws IOException

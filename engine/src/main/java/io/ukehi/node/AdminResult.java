@@ -1,6 +1,8 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.AdminOutcome;
 
 /**
  * The answer to an operator's request.
@@ -14,5 +16,11 @@ public record AdminResult(AdminCode code, String text)
     public boolean isSuccess()
     {
         return AdminCode.DONE == code || AdminCode.STARTED == code;
+    }
+
+    /** The code as a constant of the API. */
+    public AdminOutcome outcome()
+    {
+        return Codes.as(AdminOutcome.class, code);
     }
 }

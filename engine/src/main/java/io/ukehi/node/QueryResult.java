@@ -1,6 +1,8 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.Codes;
+import io.ukehi.raft.QueryOutcome;
 
 /**
  * How a query of the embedding program ended; see {@link UkehiNode#query}.
@@ -15,5 +17,11 @@ public record QueryResult(QueryCode code, long index, byte[] reply)
     public boolean isAnswered()
     {
         return QueryCode.ANSWERED == code;
+    }
+
+    /** The code as a constant of the API. */
+    public QueryOutcome outcome()
+    {
+        return Codes.as(QueryOutcome.class, code);
     }
 }

@@ -3,7 +3,10 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.Codes;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.raft.MemberState;
+import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -138,7 +141,14 @@ public final class UkehiNode implements AutoCloseable
      */
     public CompletableFuture<QueryResult> query(final byte[] query)
     {
-        return query(Consistency.FOLLOWER, 0, new UnsafeBuffer(query), 0, query.length);
+        return query(ReadConsistency.FOLLOWER, query);
+    }
+
+    /** As {@link #query(Consistency, long, DirectBuffer, int, int)}. */
+    public CompletableFuture<QueryResult> query(final ReadConsistency consistency, final byte[] query)
+    {
+        return query(Codes.as(Consistency.class, consistency.level()), consistency.maxLagNs(),
+            new UnsafeBuffer(query), 0, query.length);
     }
 
     /**
@@ -296,6 +306,12 @@ public final class UkehiNode implements AutoCloseable
     public NodeRole role()
     {
         return NodeRole.get((short)counter(NodeCounters.Kind.ROLE));
+    }
+
+    /** The role as a constant of the API. */
+    public MemberState state()
+    {
+        return Codes.as(MemberState.class, role());
     }
 
     /** Whether this member leads the cluster, as far as it knows. */

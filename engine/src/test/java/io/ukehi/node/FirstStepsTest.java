@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.FreePorts;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
+import io.ukehi.raft.QueryOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -67,7 +70,9 @@ class FirstStepsTest
         node.close();
         assertEquals(CommandOutcome.NOT_LEADER, early.getNow(null).outcome());
         assertThrows(IllegalStateException.class, () -> node.awaitLeader(Duration.ofHours(1)));
-        assertFalse(node.query(new byte[1]).get().isAnswered());
+        assertEquals(QueryOutcome.NO_LEADER, node.query(new byte[1]).get().outcome());
+        assertEquals(AdminOutcome.STOPPED, node.stepDown().get().outcome());
+        assertEquals(MemberState.STOPPED, node.state());
     }
 
     @Test
