@@ -102,7 +102,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         {
             clientLimit = descriptors.limitClients(settings, errors);
         }
-        peers = new AeronPeers(peersContext.aeron(aeron).listener(this), clock.nanoTime())
+        peers = new AeronPeers(aeron, peersContext, this, clock.nanoTime())
             .introducer(introducer).receiver(receiver);
         gatewayConfig.sessionLimit = clientLimit;
         gatewayConfig.roomToOpen = descriptors::take;

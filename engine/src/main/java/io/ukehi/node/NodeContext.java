@@ -1408,11 +1408,10 @@ public final class NodeContext
 
     AeronPeersContext peersContext()
     {
-        return new AeronPeersContext()
-            .endpoint(new PeerEndpoint(memberId(), listen().host(), listen().peerPort()))
-            .streamGroup(streamGroup())
-            .bulkTermLength(BULK_TERM_LENGTH)
-            .bulkMessageLength(MESSAGE_OVERHEAD + Math.max(maxCommandLength(), maxAppendLength()));
+        final int longest = MESSAGE_OVERHEAD + Math.max(maxCommandLength(), maxAppendLength());
+        return new AeronPeersContext(
+            new PeerEndpoint(memberId(), listen().host(), listen().peerPort()), streamGroup(),
+            Math.max(BULK_TERM_LENGTH, AeronPeersContext.termLengthFor(longest)));
     }
 
     ClientGatewayConfig gatewayConfig()

@@ -61,7 +61,9 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     /** How long a guest may be silent: it introduces itself once in {@link #RETRY_INTERVAL_NS}. */
     static final long GUEST_TIMEOUT_NS = 10 * RETRY_INTERVAL_NS;
 
+    private final Aeron aeron;
     private final AeronPeersContext context;
+    private final PeerLinkListener listener;
     /** Replaced as a whole when a peer comes or goes, which may happen during a poll. */
     private PeerStreams[] peers = {};
     private IntPredicate introducer = toId -> true;
@@ -75,12 +77,15 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     /**
      * Prepares the streams. Nothing is opened until {@link #doWork(long)} is called.
      *
-     * @param context settings.
-     * @param nowNs   a monotonic time, of the same clock as {@link #doWork(long)} is given.
+     * @param aeron the client, which the caller runs and closes.
+     * @param nowNs a monotonic time, of the same clock as {@link #doWork(long)} is given.
      */
-    public AeronPeers(final AeronPeersContext context, final long nowNs)
+    public AeronPeers(
+        final Aeron aeron, final AeronPeersContext context, final PeerLinkListener listener, final long nowNs)
     {
+        this.aeron = aeron;
         this.context = context;
+        this.listener = listener;
         this.nowNs = nowNs;
         controlInbound = inbound(Lane.CONTROL);
         bulkInbound = inbound(Lane.BULK);
@@ -125,7 +130,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
         final List<PeerStreams> next = new ArrayList<>();
         for (final PeerEndpoint endpoint : members)
         {
-            if (endpoint.memberId() != context.endpoint.memberId())
+            if (endpoint.memberId() != context.endpoint().memberId())
             {
                 final PeerStreams present = find(endpoint.memberId());
                 final boolean isSame = null != present && present.endpoint.equals(endpoint);
@@ -214,29 +219,29 @@ public final class AeronPeers implements PeerLink, AutoCloseable
                 present.close();
             }
         }
-        context.listener.onPeers(next.stream().mapToInt(PeerStreams::memberId).toArray());
+        listener.onPeers(next.stream().mapToInt(PeerStreams::memberId).toArray());
     }
 
     private OutboundStream outbound(final PeerEndpoint peer, final Lane lane)
     {
         return new OutboundStream(
-            context.aeron,
+            aeron,
             context.publicationChannel(peer, lane),
             context.streamId(lane),
             peer.memberId(),
-            context.listener,
+            listener,
             nowNs);
     }
 
     private InboundStream inbound(final Lane lane)
     {
         return new InboundStream(
-            context.aeron,
+            aeron,
             context.subscriptionChannel(),
             context.streamId(lane),
-            context.endpoint.memberId(),
+            context.endpoint().memberId(),
             context.assemblyLength(lane),
-            context.listener,
+            listener,
             nowNs);
     }
 

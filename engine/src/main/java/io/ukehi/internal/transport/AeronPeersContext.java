@@ -1,6 +1,5 @@
 package io.ukehi.internal.transport;
 
-import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
@@ -9,9 +8,15 @@ import java.util.Locale;
 import org.agrona.BitUtil;
 
 /**
- * Settings of {@link AeronPeers}. Fluent. Lengths are in bytes. They arrive checked.
+ * The channels and streams of {@link AeronPeers}. Lengths are in bytes. They arrive checked.
+ *
+ * @param endpoint       where this node listens. It may differ from the address that other members use, as with {@code
+ *                       0.0.0.0}.
+ * @param streamGroup    the group whose streams these are; 0 if no other group shares the ports.
+ * @param bulkTermLength a power of two, 64 KiB to 1 GiB; an eighth of it is the longest append. Each bulk publication,
+ *                       and each image of one, is three such terms of shared memory (sparse until used).
  */
-public final class AeronPeersContext
+public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulkTermLength)
 {
     /** Stream of votes, acknowledgements and heartbeats. */
     public static final int CONTROL_STREAM_ID = 10;
@@ -28,12 +33,6 @@ public final class AeronPeersContext
     /** Aeron's longest message in bytes, for any term length. */
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-    /**
-     * Enough for messages of 2 MiB: an append of 256 KiB, or a single entry of 1 MiB with its frame. Each bulk
-     * publication, and each image of one, is three such terms of shared memory (sparse until used).
-     */
-    public static final int DEFAULT_BULK_TERM_LENGTH = 16 * 1024 * 1024;
-
     /** Of older versions. */
     private static final int SNAPSHOT_TERM_LENGTH = 1024 * 1024;
 
@@ -46,70 +45,10 @@ public final class AeronPeersContext
 
     private static final int CONTROL_ASSEMBLY_LENGTH = 4 * 1024;
 
-    Aeron aeron;
-    PeerEndpoint endpoint;
-    private int streamGroup;
-    int bulkTermLength = DEFAULT_BULK_TERM_LENGTH;
-    PeerLinkListener listener = new PeerLinkListener()
-    {
-    };
-
-    /** The Aeron client, which the caller runs and closes. */
-    public AeronPeersContext aeron(final Aeron client)
-    {
-        aeron = client;
-        return this;
-    }
-
-    /**
-     * Sets the address at which this node listens. It may differ from the one that other members use, as with {@code
-     * 0.0.0.0}.
-     */
-    public AeronPeersContext endpoint(final PeerEndpoint own)
-    {
-        endpoint = own;
-        return this;
-    }
-
-    public PeerEndpoint endpoint()
-    {
-        return endpoint;
-    }
-
-    /** The group whose streams these are; 0, the default, if no other group shares the ports. */
-    public AeronPeersContext streamGroup(final int group)
-    {
-        streamGroup = group;
-        return this;
-    }
-
-    /** A power of two, 64 KiB to 1 GiB; an eighth of it is the longest append. */
-    public AeronPeersContext bulkTermLength(final int length)
-    {
-        bulkTermLength = length;
-        return this;
-    }
-
-    /**
-     * Extends the terms of the bulk stream, if necessary, to eight times the length of the longest message.
-     *
-     * @param length in bytes, at most {@link #MAX_MESSAGE_LENGTH}.
-     */
-    public AeronPeersContext bulkMessageLength(final int length)
-    {
-        return bulkTermLength(Math.max(bulkTermLength, termLengthFor(length)));
-    }
-
-    private static int termLengthFor(final int messageLength)
+    /** The term length that a message of at most {@link #MAX_MESSAGE_LENGTH} needs. */
+    public static int termLengthFor(final int messageLength)
     {
         return BitUtil.findNextPositivePowerOfTwo(Math.multiplyExact(MESSAGES_PER_TERM, messageLength));
-    }
-
-    /** Gets errors; none by default. */
-    public AeronPeersContext listener(final PeerLinkListener linkListener)
-    {
-        listener = linkListener;
-        return this;
     }
 
     /** Greatest length of the streams to and from one peer in shared memory: three terms each. */

@@ -14,9 +14,7 @@ public interface PeerLinkListener
      * @param streamId control or bulk.
      * @param error    cause: a name that does not resolve, a port in use, or a failed channel.
      */
-    default void onChannelError(final int memberId, final int streamId, final Exception error)
-    {
-    }
+    void onChannelError(int memberId, int streamId, Exception error);
 
     /**
      * A message was refused because it is too long for Aeron ({@link AeronPeersContext#MAX_MESSAGE_LENGTH}). Called at
@@ -27,16 +25,12 @@ public interface PeerLinkListener
      * @param length    of the message in bytes.
      * @param maxLength in bytes.
      */
-    default void onMessageTooLong(final int memberId, final int streamId, final int length, final int maxLength)
-    {
-    }
+    void onMessageTooLong(int memberId, int streamId, int length, int maxLength);
 
     /**
      * The set of reachable nodes has changed. Messages are accepted from the same nodes.
      *
      * @param ids of the members and guests; a new array.
      */
-    default void onPeers(final int[] ids)
-    {
-    }
+    void onPeers(int[] ids);
 }

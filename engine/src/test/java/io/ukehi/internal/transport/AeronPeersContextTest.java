@@ -48,6 +48,6 @@ class AeronPeersContextTest
 
     private static AeronPeersContext context()
     {
-        return new AeronPeersContext().endpoint(ONE);
+        return new AeronPeersContext(ONE, 0, 16 * 1024 * 1024);
     }
 }

@@ -55,12 +55,7 @@ final class PeerNode implements AutoCloseable
             .driverAgentInvoker(hasThreads ? null : driver.sharedAgentInvoker())
             .errorHandler(error -> {}));
         peers = new AeronPeers(
-            new AeronPeersContext()
-                .aeron(aeron)
-                .endpoint(builder.own())
-                .bulkTermLength(TERM_LENGTH)
-                .listener(new Listener()),
-            System.nanoTime());
+            aeron, new AeronPeersContext(builder.own(), 0, TERM_LENGTH), new Listener(), System.nanoTime());
         publisher = new PeerPublisher(
             PeerMessageSamples.CLUSTER_ID, PeerMessageSamples.GROUP_ID, builder.nodeId, peers);
         adapter = new PeerAdapter(
