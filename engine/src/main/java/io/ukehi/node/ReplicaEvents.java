@@ -221,7 +221,7 @@ final class ReplicaEvents implements ReplicaListener
         {
             if (null == session)
             {
-                aeron.gateway().sessionOpened(clientId, 0, 0, ConnectCode.SESSION_LIMIT);
+                aeron.gateway().sessionOpened(clientId, 0, 0, ConnectCode.SESSION_LIMIT, 0);
             }
             else
             {

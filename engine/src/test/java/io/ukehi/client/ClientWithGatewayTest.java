@@ -21,6 +21,7 @@ import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.statemachine.ClientIdentity;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -63,7 +64,7 @@ class ClientWithGatewayTest implements IdleStrategy
             port = FreePorts.draw();
             final ClientGatewayConfig config = new ClientGatewayConfig(7, 3, id);
             config.ingressChannel = "aeron:udp?endpoint=localhost:" + port;
-            gateway = new ClientGateway(aeron, config, drops);
+            gateway = new ClientGateway(aeron, config, drops, null);
         }
 
         int doWork()
@@ -108,9 +109,9 @@ class ClientWithGatewayTest implements IdleStrategy
         }
 
         @Override
-        public ConnectCode onOpenSession(final long clientId)
+        public ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
         {
-            gateway.sessionOpened(clientId, 1, 100, ConnectCode.OK);
+            gateway.sessionOpened(clientId, 1, 100, ConnectCode.OK, 0);
             return null;
         }
 

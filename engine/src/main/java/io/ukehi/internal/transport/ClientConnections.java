@@ -2,14 +2,12 @@ package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DropReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -243,32 +241,8 @@ final class ClientConnections implements AutoCloseable
         return connection;
     }
 
-    /** Adds a reply that is sent at the end of the cycle. Ends the connection if there is no room. */
-    void reply(
-        final ClientConnection connection,
-        final long correlationId,
-        final ReplyCode code,
-        final long index,
-        final long token,
-        final DirectBuffer payload,
-        final int offset,
-        final int length)
-    {
-        onAnswered(connection, connection.reply(encoder, correlationId, code, index, token, payload, offset, length));
-    }
-
-    /** Sends or queues a message whose head is in the encoder. Ends the connection if there is no room. */
-    void offer(
-        final ClientConnection connection,
-        final int headLength,
-        final DirectBuffer payload,
-        final int offset,
-        final int length)
-    {
-        onAnswered(connection, connection.offer(encoder, headLength, payload, offset, length));
-    }
-
-    private void onAnswered(final ClientConnection connection, final boolean isTaken)
+    /** A connection was given a message. Ends the connection if it had no room. */
+    void onAnswered(final ClientConnection connection, final boolean isTaken)
     {
         if (!isTaken)
         {

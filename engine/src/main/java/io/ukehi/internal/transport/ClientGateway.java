@@ -58,23 +58,17 @@ public final class ClientGateway implements AutoCloseable
     private long leaderTerm;
     private int leaderId = ClientMessageEncoder.NO_LEADER;
     private ConnectCode connectCode = ConnectCode.RECOVERING;
-    private long identity;
     private int expectedMembers;
     private int maxCommandLength;
 
     /**
      * Opens the subscriptions for clients.
      *
-     * @param aeron  client of the node; the caller closes it.
-     * @param config settings, which this concludes.
-     * @param drops  counts dropped messages.
+     * @param aeron    client of the node; the caller closes it.
+     * @param config   settings, which this concludes.
+     * @param drops    counts dropped messages.
+     * @param security of the node's driver, which tells who has sent a message; null for none.
      */
-    public ClientGateway(final Aeron aeron, final ClientGatewayConfig config, final DropCounters drops)
-    {
-        this(aeron, config, drops, null);
-    }
-
-    /** The same with the security of the node's driver, which tells who has sent a message; null for none. */
     public ClientGateway(
         final Aeron aeron, final ClientGatewayConfig config, final DropCounters drops, final DriverSecurity security)
     {
@@ -84,7 +78,7 @@ public final class ClientGateway implements AutoCloseable
         this.maxCommandLength = config.maxCommandLength;
         encoder = new ClientMessageEncoder(
             config.clusterId, config.groupId, config.nodeId, config.maxCommandLength);
-        encoder.groupCount(config.groupCount);
+        encoder.groupCount = config.groupCount;
         connections = new ClientConnections(aeron, config, encoder, drops);
         responders = new ClientResponders(aeron, config, encoder, connections, drops);
         adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
@@ -158,15 +152,16 @@ public final class ClientGateway implements AutoCloseable
         final ClientConnection client = connectionOf(clientId);
         if (null != client)
         {
-            connections.reply(client, correlationId, code, index, token, buffer, offset, length);
+            connections.onAnswered(
+                client, client.reply(encoder, correlationId, code, index, token, buffer, offset, length));
         }
         return null != client;
     }
 
     /** Rejects a command, or tells a client without a command in question that its session has ended. */
-    public boolean reject(final long clientId, final long correlationId, final ReplyCode code)
+    public void reject(final long clientId, final long correlationId, final ReplyCode code)
     {
-        return reply(clientId, correlationId, code, 0, 0, NOTHING, 0, 0);
+        reply(clientId, correlationId, code, 0, 0, NOTHING, 0, 0);
     }
 
     private void checkLength(final int length)
@@ -185,9 +180,8 @@ public final class ClientGateway implements AutoCloseable
      * @param buffer        with the state machine's reply; ignored if the length is 0.
      * @param offset        of the answer in bytes.
      * @param length        of the answer in bytes, no more than {@link ClientGatewayConfig#maxReplyLength}.
-     * @return false if there is no such client.
      */
-    public boolean queryReply(
+    public void queryReply(
         final long clientId,
         final long correlationId,
         final QueryCode code,
@@ -202,9 +196,8 @@ public final class ClientGateway implements AutoCloseable
         {
             client.onQueryEnded();
             final int headLength = encoder.queryReply(clientId, correlationId, code, index, buffer, offset, length);
-            connections.offer(client, headLength, buffer, offset, length);
+            connections.onAnswered(client, client.offer(encoder, headLength, buffer, offset, length));
         }
-        return null != client;
     }
 
     /**
@@ -215,24 +208,11 @@ public final class ClientGateway implements AutoCloseable
      * @param window    commands that may be unanswered at a time.
      * @param code      why there is none, or {@link ConnectCode#OK}.
      * @param timeoutNs of the session; 0 if there is none.
-     * @return false if there is no such client.
      */
-    public boolean sessionOpened(
+    public void sessionOpened(
         final long clientId, final long sessionId, final int window, final ConnectCode code, final long timeoutNs)
     {
-        final ClientConnection client = connections.get(clientId);
-        if (null != client)
-        {
-            connections.offer(
-                client, encoder.sessionOpened(clientId, sessionId, window, code, timeoutNs), NOTHING, 0, 0);
-        }
-        return null != client;
-    }
-
-    /** The same without a timeout. */
-    public boolean sessionOpened(final long clientId, final long sessionId, final int window, final ConnectCode code)
-    {
-        return sessionOpened(clientId, sessionId, window, code, 0);
+        sendEncoded(clientId, encoder.sessionOpened(clientId, sessionId, window, code, timeoutNs));
     }
 
     /**
@@ -242,17 +222,21 @@ public final class ClientGateway implements AutoCloseable
      * @param correlationId of the request.
      * @param code          result of the request.
      * @param text          details in ASCII; shortened if it is too long.
-     * @return false if there is no such client.
      */
-    public boolean adminReply(
+    public void adminReply(
         final long clientId, final long correlationId, final AdminCode code, final String text)
+    {
+        sendEncoded(clientId, encoder.adminReply(clientId, correlationId, code, text));
+    }
+
+    /** Sends or queues the message that is in the encoder, if there is such a client. */
+    private void sendEncoded(final long clientId, final int length)
     {
         final ClientConnection client = connections.get(clientId);
         if (null != client)
         {
-            connections.offer(client, encoder.adminReply(clientId, correlationId, code, text), NOTHING, 0, 0);
+            connections.onAnswered(client, client.offer(encoder, length, NOTHING, 0, 0));
         }
-        return null != client;
     }
 
     /**
@@ -350,11 +334,10 @@ public final class ClientGateway implements AutoCloseable
      */
     public void onCluster(final long clusterIdentity, final int membersToBegin)
     {
-        if (clusterIdentity != identity || membersToBegin != expectedMembers)
+        if (clusterIdentity != encoder.identity || membersToBegin != expectedMembers)
         {
-            identity = clusterIdentity;
+            encoder.identity = clusterIdentity;
             expectedMembers = membersToBegin;
-            encoder.identity(clusterIdentity);
             connections.onCluster(membersToBegin);
         }
     }
@@ -363,7 +346,7 @@ public final class ClientGateway implements AutoCloseable
     public void maxCommandLength(final int length)
     {
         maxCommandLength = length;
-        encoder.maxCommandLength(length);
+        encoder.maxCommandLength = length;
     }
 
     /** Whether something waits until a client can take it. */
@@ -534,7 +517,7 @@ public final class ClientGateway implements AutoCloseable
                 }
                 if (null != code)
                 {
-                    sessionOpened(request.clientId, 0, 0, code);
+                    sessionOpened(request.clientId, 0, 0, code, 0);
                 }
             }
             case CLOSE ->

@@ -47,18 +47,13 @@ public interface ClientHandler
      * A client requests a session. The answer goes through {@link ClientGateway#sessionOpened}, now or
      * later.
      *
+     * @param identity from the client's certificate; null if it has none.
      * @return null if the request was accepted, {@link #SESSION_LATER}, or the code with which the gateway answers at
      *         once.
      */
-    default ConnectCode onOpenSession(final long clientId)
-    {
-        return null;
-    }
-
-    /** The same for a client with a certificate, or null. */
     default ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
     {
-        return onOpenSession(clientId);
+        return null;
     }
 
     /** Who has opened the session of a client; null if it has none, or had no certificate. */

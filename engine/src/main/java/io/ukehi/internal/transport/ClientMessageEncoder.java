@@ -64,13 +64,16 @@ public final class ClientMessageEncoder
     private final long clusterId;
     private final int groupId;
     private final int nodeId;
-    private int maxCommandLength;
     private String members = "";
     private long membersIndex;
     private long term;
     private int leaderId = NO_LEADER;
-    private long identity;
-    private int groupCount = 1;
+    /** The longest accepted command in bytes, which connecting clients are told. */
+    int maxCommandLength;
+    /** Of the cluster; 0 if none has begun here. */
+    long identity;
+    /** Number of groups in each member. */
+    int groupCount = 1;
 
     /** @param maxCommandLength in bytes, for ConnectReply. */
     public ClientMessageEncoder(
@@ -89,24 +92,6 @@ public final class ClientMessageEncoder
     {
         term = leaderTerm;
         leaderId = id;
-    }
-
-    /** Sets the longest accepted command in bytes that connecting clients are told. */
-    public void maxCommandLength(final int length)
-    {
-        maxCommandLength = length;
-    }
-
-    /** Sets the number of groups in each member that clients are told. */
-    public void groupCount(final int count)
-    {
-        groupCount = count;
-    }
-
-    /** Sets the identity of the cluster that clients are told; 0 if none has begun here. */
-    public void identity(final long ofCluster)
-    {
-        identity = ofCluster;
     }
 
     /** Sets the members that clients are told: {@code ID=HOST:PORT}, separated by commas. */

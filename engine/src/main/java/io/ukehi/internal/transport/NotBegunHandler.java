@@ -5,21 +5,15 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.statemachine.ClientIdentity;
 
 /**
  * Refuses the requests of a client whose settings name more members than would begin a cluster here. Such a client
  * should wait. If it still sends requests, they must not create log entries, and an empty state must not answer
  * its queries.
  */
-final class NotBegunHandler implements ClientHandler
+record NotBegunHandler(ClientGateway gateway) implements ClientHandler
 {
-    private final ClientGateway gateway;
-
-    NotBegunHandler(final ClientGateway gateway)
-    {
-        this.gateway = gateway;
-    }
-
     @Override
     public ReplyCode onCommand(final ClientRequest command)
     {
@@ -40,7 +34,7 @@ final class NotBegunHandler implements ClientHandler
     }
 
     @Override
-    public ConnectCode onOpenSession(final long clientId)
+    public ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
     {
         return ConnectCode.NOT_BEGUN;
     }

@@ -105,7 +105,7 @@ class ClientGatewayTest extends GatewayTest
 
         // A query's answer, or a sign of life, comes behind the replies before it.
         reply(probe, 9, bytes(3));
-        harness.gateway.sessionOpened(5, 77, 10, ConnectCode.OK);
+        harness.gateway.sessionOpened(5, 77, 10, ConnectCode.OK, 0);
         reply(probe, 10, bytes(3));
         probe.heard.clear();
         harness.await(() -> 3 == probe.heard.size());
