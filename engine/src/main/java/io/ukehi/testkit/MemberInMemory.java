@@ -81,9 +81,8 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         config.electionTimeoutMaxNs = 3 * YEAR_NS;
         if (null != snapshots.newest())
         {
-            final byte[] members = snapshots.newest().members();
             config.configuration(
-                Configuration.decode(new UnsafeBuffer(members), 0, members.length), snapshots.newest().index());
+                Configuration.decode(snapshots.newest().members()), snapshots.newest().index());
         }
         machine = Objects.requireNonNull(factory.get(), "the factory of state machines returned null");
         machine.onMemoryPlan(1, 0);

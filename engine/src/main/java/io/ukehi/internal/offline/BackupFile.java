@@ -24,7 +24,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The file of a backup. That of one group is what its member sends ({@link BackupSource}). That of several groups has a
@@ -176,7 +175,7 @@ public final class BackupFile
     {
         for (final SnapshotManifest manifest : manifests)
         {
-            final Configuration members = membersOf(manifest);
+            final Configuration members = Configuration.decode(manifest.members());
             final Map<String, Object> endpoints = new TreeMap<>();
             for (final int id : members.members())
             {
@@ -191,11 +190,5 @@ public final class BackupFile
                 "members", endpoints, "stateDigest", Output.hex(manifest.stateDigest()),
                 "bytes", manifest.contentLength());
         }
-    }
-
-    /** The members when the state was saved. */
-    static Configuration membersOf(final SnapshotManifest manifest)
-    {
-        return Configuration.decode(new UnsafeBuffer(manifest.members()), 0, manifest.members().length);
     }
 }

@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes data directories of a new cluster from a backup. Each gets the backup as its snapshot, with the new members,
@@ -139,10 +138,8 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         throws IOException
     {
         final Configuration members = configuration.withIdentity(identity)
-            .withRulesVersion(BackupFile.membersOf(backup.manifest()).rulesVersion());
-        final byte[] encoded = new byte[members.encodedLength()];
-        members.encode(new UnsafeBuffer(encoded), 0);
-        final SnapshotManifest manifest = backup.manifest().withMembers(encoded);
+            .withRulesVersion(Configuration.decode(backup.manifest().members()).rulesVersion());
+        final SnapshotManifest manifest = backup.manifest().withMembers(members.toBytes());
         try (FileStorage storage = FileStorage.open(directory);
             FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));
             MemberDirectory member = MemberDirectory.open(

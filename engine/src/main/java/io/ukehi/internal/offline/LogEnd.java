@@ -33,7 +33,7 @@ record LogEnd(Configuration members, long index, long term, Point committed, Log
     {
         final SnapshotManifest snapshot = QuorumRecovery.newestOf(QuorumRecovery.snapshotsOf(directory, owner));
         final LogEnd ofSnapshot = null == snapshot ? new LogEnd(null, 0, 0, new Point(0, 0), null) : new LogEnd(
-            QuorumRecovery.membersOf(snapshot), snapshot.index(), snapshot.term(),
+            Configuration.decode(snapshot.members()), snapshot.index(), snapshot.term(),
             new Point(snapshot.index(), snapshot.clusterTimeNs()), null);
         LogEnd end = ofSnapshot;
         boolean isLogKept = null == snapshot;

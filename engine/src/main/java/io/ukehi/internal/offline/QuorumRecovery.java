@@ -218,7 +218,7 @@ public final class QuorumRecovery
     /** The newest configuration of the log up to an index, or of the snapshot that it follows; null if none. */
     private static Configuration newest(final SnapshotManifest snapshot, final RaftLog log, final long lastIndex)
     {
-        Configuration newest = membersOf(snapshot);
+        Configuration newest = null == snapshot ? null : Configuration.decode(snapshot.members());
         final EntryCursor entries = log.newCursor();
         long index = log.firstIndex();
         while (index <= lastIndex)
@@ -242,12 +242,6 @@ public final class QuorumRecovery
         return null == snapshots ? null : snapshots.newest();
     }
 
-    static Configuration membersOf(final SnapshotManifest snapshot)
-    {
-        final byte[] members = null == snapshot ? null : snapshot.members();
-        return null == members ? null : Configuration.decode(new UnsafeBuffer(members), 0, members.length);
-    }
-
     /** Only for its manifests, since its files are closed. Null if there is no directory of snapshots. */
     static SnapshotStore snapshotsOf(final Path directory, final IdentityFile.Identity owner)
     {
@@ -266,8 +260,7 @@ public final class QuorumRecovery
 
     private static long append(final SegmentedLog log, final long term, final Configuration configuration)
     {
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[configuration.encodedLength()]);
-        configuration.encode(payload, 0);
+        final UnsafeBuffer payload = new UnsafeBuffer(configuration.toBytes());
         long index;
         do
         {

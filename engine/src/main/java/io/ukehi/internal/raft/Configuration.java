@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The members of the group and their roles: the payload of an entry of type {@link EntryType#CONFIGURATION}. An
@@ -455,6 +456,20 @@ public final class Configuration
     public static Configuration decode(final DirectBuffer buffer, final int offset, final int length)
     {
         return ConfigurationFormat.decode(buffer, offset, length);
+    }
+
+    /** The encoding, as the manifest of a snapshot holds it. */
+    public byte[] toBytes()
+    {
+        final byte[] bytes = new byte[encodedLength()];
+        encode(new UnsafeBuffer(bytes), 0);
+        return bytes;
+    }
+
+    /** Reads the result of {@link #toBytes}; returns null for any other bytes. */
+    public static Configuration decode(final byte[] bytes)
+    {
+        return decode(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     @Override

@@ -60,10 +60,8 @@ public final class FirstSnapshot implements SnapshotWriter
         writer.end();
         // A restore replaces the members.
         final Configuration members = Configuration.ofVoters(1);
-        final byte[] encoded = new byte[members.encodedLength()];
-        members.encode(new UnsafeBuffer(encoded), 0);
         output.finish(new SnapshotManifest(store.config().clusterId(), 0, store.config().chunkLength(), 1, term,
-            FencingToken.NONE, clusterTimeNs, stateDigest, 0, 1, 0, encoded)::withContent);
+            FencingToken.NONE, clusterTimeNs, stateDigest, 0, 1, 0, members.toBytes())::withContent);
         while (null == store.newest())
         {
             work();

@@ -287,12 +287,10 @@ final class ReplicaSnapshots
         }
         schedule.onBegun(applier.appliedBytes(), nowNs);
         rate.begin(turnNs);
-        final byte[] encoded = new byte[members.encodedLength()];
-        members.encode(new UnsafeBuffer(encoded), 0);
         manifest = new SnapshotManifest(
             store.config().clusterId(), store.config().groupId(), store.config().chunkLength(),
             index, applier.appliedTerm(), applier.appliedToken(), applier.appliedClusterTimeNs(),
-            applier.stateDigest(), log.frameCrcAt(index), 1, 0, encoded);
+            applier.stateDigest(), log.frameCrcAt(index), 1, 0, members.toBytes());
         writer = new RecordWriter(output);
         frozen = new FrozenState(applier, writer, task, sessions);
         return 1;

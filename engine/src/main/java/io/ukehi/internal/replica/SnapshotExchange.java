@@ -11,7 +11,6 @@ import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Connects the snapshot store to the consensus rules: sends chunks as they are stored, and stores received ones.
@@ -160,8 +159,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         {
             return null;
         }
-        final byte[] members = manifest.members();
-        return new ManifestOffer(manifest, Configuration.decode(new UnsafeBuffer(members), 0, members.length));
+        return new ManifestOffer(manifest, Configuration.decode(manifest.members()));
     }
 
     @Override

@@ -30,8 +30,7 @@ final class StateLoad
     {
         this.applier = applier;
         this.input = input;
-        final byte[] members = input.manifest().members();
-        this.agreed = Configuration.decode(new UnsafeBuffer(members), 0, members.length);
+        this.agreed = Configuration.decode(input.manifest().members());
         // First, because the state machine may write other records by other rules.
         applier.agreements().applyRulesVersion(agreed, input.manifest().index());
         this.loader = applier.load();
