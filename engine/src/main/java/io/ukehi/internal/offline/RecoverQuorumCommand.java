@@ -102,21 +102,21 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             if (isAlone || ids.length > 0)
             {
                 return groupCount > 0 ?
-                    takeOver(groupCount, ids) : takeOver(List.of(Group.of(member.directory(), storage)), ids);
+                    takeOver(groupCount, ids) : takeOver(List.of(Group.of(member.directory, storage)), ids);
             }
             if (groupCount > 0)
             {
-                throw new IllegalStateException(member.directory() + " holds " + groupCount + " groups: name the " +
-                    "directory of the doubtful one, such as " + member.directory().resolve("group-0"));
+                throw new IllegalStateException(member.directory + " holds " + groupCount + " groups: name the " +
+                    "directory of the doubtful one, such as " + member.directory.resolve("group-0"));
             }
             final WalReport report = WalReader.inspect(storage);
             if (0 == report.doubt().doubtfulTo() && !isCopy(storage))
             {
-                member.output().print(
-                    member.directory() + ": the member is not in doubt; nothing to do", "isChanged", false);
+                member.output.print(
+                    member.directory + ": the member is not in doubt; nothing to do", "isChanged", false);
                 return 0;
             }
-            if (null != owner && Group.of(member.directory(), storage).isRecovering())
+            if (null != owner && Group.of(member.directory, storage).isRecovering())
             {
                 // A voter that comes later could have the most complete log, and overturn what the others commit.
                 throw new IllegalStateException("this member waits for all that --voters has named. If one is " +
@@ -129,11 +129,11 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             }
             try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
             {
-                cluster.onOrigin(Origin.of(member.directory()));
+                cluster.onOrigin(Origin.of(member.directory));
                 cluster.isCopy(false);
                 doubt.clear();
             }
-            member.output().print("the member votes and counts again from its next start", "isChanged", true);
+            member.output.print("the member votes and counts again from its next start", "isChanged", true);
             return 0;
         }
     }
@@ -146,7 +146,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         }
         try (ClusterFile cluster = ClusterFile.open(storage))
         {
-            cluster.onOrigin(Origin.of(member.directory()));
+            cluster.onOrigin(Origin.of(member.directory));
             return cluster.isCopy();
         }
     }
@@ -181,7 +181,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             final List<Group> groups = new ArrayList<>();
             for (int id = 0; id < groupCount; id++)
             {
-                final Path directory = member.directory().resolve("group-" + id);
+                final Path directory = member.directory.resolve("group-" + id);
                 opened.add(FileStorage.open(directory));
                 groups.add(Group.of(directory, opened.getLast()));
             }
@@ -210,7 +210,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             IdentityFile.incarnation(first.storage);
         if (open.isEmpty())
         {
-            member.output().print("this recovery is done, with incarnation " + incarnation + "; nothing to do",
+            member.output.print("this recovery is done, with incarnation " + incarnation + "; nothing to do",
                 "isChanged", false, "incarnation", incarnation);
             return 0;
         }
@@ -228,7 +228,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             final IdentityFile.Identity owner = group.report.identity();
             final QuorumRecovery.Result result =
                 QuorumRecovery.recover(group.directory, group.storage, owner, incarnation, ids);
-            member.output().print(group.directory + ": the members were " + result.before() + ". From the next " +
+            member.output.print(group.directory + ": the members were " + result.before() + ". From the next " +
                 "start on, the voters are " + Arrays.toString(ids) + ".", "isChanged", true,
                 "incarnation", incarnation, "index", result.index(), "term", result.term(), "groupId", owner.groupId(),
                 "lastIndex", group.end().index(), "lastTerm", group.end().term(),
@@ -274,7 +274,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
 
     private void explain(final WalReport report)
     {
-        describe(member.directory(), report);
+        describe(member.directory, report);
         final long doubtfulTo = report.doubt().doubtfulTo();
         // A copy that waits for witnesses has no record of a doubt.
         final boolean isUnbounded = DoubtFile.UNBOUNDED == doubtfulTo || 0 == doubtfulTo;

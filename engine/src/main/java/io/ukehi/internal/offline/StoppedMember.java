@@ -17,24 +17,14 @@ import picocli.CommandLine.Parameters;
 final class StoppedMember
 {
     @Parameters(index = "0", paramLabel = "DIR", description = "Data directory of the member.")
-    private Path directory;
+    Path directory;
 
     @Option(names = "--yes", description = "Does not ask.")
     private boolean isAgreed;
 
-    @Mixin
-    private Output output;
-
-    Path directory()
-    {
-        return directory;
-    }
-
     /** How to print the result. Everything else is printed as an explanation. */
-    Output output()
-    {
-        return output;
-    }
+    @Mixin
+    Output output;
 
     /** Opens the directory, which no node may use meanwhile. */
     FileStorage open()
