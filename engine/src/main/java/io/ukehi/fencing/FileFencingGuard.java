@@ -1,5 +1,6 @@
 package io.ukehi.fencing;
 
+import io.ukehi.internal.LockedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -74,8 +75,8 @@ public final class FileFencingGuard implements AutoCloseable
     public static FileFencingGuard create(final Path path) throws IOException
     {
         final Path unfinished = path.resolveSibling(path.getFileName() + ".new");
-        makeEmpty(unfinished);
-        final GuardFile.OfChannel file = locked(GuardFile.OfChannel.open(unfinished), path);
+        // It may be left over from an interrupted creation, or another process is creating it. The lock shows which.
+        final GuardFile.OfChannel file = locked(LockedFile.create(unfinished), path);
         try
         {
             // Check only while holding the lock: another process may have renamed this file a moment ago.
@@ -106,7 +107,7 @@ public final class FileFencingGuard implements AutoCloseable
      */
     public static FileFencingGuard open(final Path path) throws IOException
     {
-        final GuardFile.OfChannel file = locked(GuardFile.OfChannel.open(path), path);
+        final GuardFile.OfChannel file = locked(LockedFile.open(path), path);
         try
         {
             final FileFencingGuard guard = open(file, path.toString());
@@ -135,27 +136,13 @@ public final class FileFencingGuard implements AutoCloseable
         return guard;
     }
 
-    /** Creates an empty file, but never opens an existing one. */
-    private static void makeEmpty(final Path path) throws IOException
+    private static GuardFile.OfChannel locked(final LockedFile lock, final Path path) throws IOException
     {
-        try
-        {
-            Files.createFile(path);
-        }
-        catch (final FileAlreadyExistsException ignore)
-        {
-            // The file is left over from an interrupted creation, or another process is creating it. The lock shows
-            // which.
-        }
-    }
-
-    private static GuardFile.OfChannel locked(final GuardFile.OfChannel file, final Path path) throws IOException
-    {
-        if (null == file)
+        if (null == lock)
         {
             throw new IOException("the guard " + path + " is in use");
         }
-        return file;
+        return new GuardFile.OfChannel(lock, lock.channel());
     }
 
     private static void forceDirectory(final Path path) throws IOException

@@ -4,7 +4,6 @@ import io.ukehi.internal.LockedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 
 /** The bytes below a {@link FileFencingGuard}: a file, or in tests one that loses and tears what was not forced. */
 interface GuardFile extends AutoCloseable
@@ -27,13 +26,6 @@ interface GuardFile extends AutoCloseable
     /** A file by its channel, locked for one guard on the whole machine ({@link LockedFile}). */
     record OfChannel(LockedFile lock, FileChannel channel) implements GuardFile
     {
-        /** Opens a file that exists, and locks it; null if it is in use, by this process or another one. */
-        static OfChannel open(final Path path) throws IOException
-        {
-            final LockedFile lock = LockedFile.open(path);
-            return null == lock ? null : new OfChannel(lock, lock.channel());
-        }
-
         @Override
         public long length() throws IOException
         {

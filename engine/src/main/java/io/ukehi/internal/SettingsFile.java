@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /**
  * Reads a file of properties, as editors save it, and knows the line of each setting.
@@ -24,8 +25,8 @@ import java.util.Properties;
  */
 public final class SettingsFile
 {
-    private static final String ESCAPED = "\\:=#! ,/'\"";
-    private static final int UNICODE_DIGITS = 4;
+    /** A backslash, and in group 1 what it escapes, if anything. */
+    private static final Pattern BACKSLASH = Pattern.compile("\\\\([\\\\:=#! ,/'\"]|u\\p{XDigit}{4})?");
     private static final char MARK = '\uFEFF';
 
     private final Path file;
@@ -184,27 +185,6 @@ public final class SettingsFile
     /** Doubles the backslashes that are ordinary characters. */
     private static String withPlainBackslashes(final CharSequence line)
     {
-        final StringBuilder text = new StringBuilder(line.length() + 8);
-        for (int i = 0; i < line.length(); i++)
-        {
-            text.append(line.charAt(i));
-            if ('\\' == line.charAt(i))
-            {
-                final boolean isEscape = i + 1 < line.length() &&
-                    (ESCAPED.indexOf(line.charAt(i + 1)) >= 0 || isUnicode(line, i + 1));
-                text.append(isEscape ? line.charAt(++i) : '\\');
-            }
-        }
-        return text.toString();
-    }
-
-    private static boolean isUnicode(final CharSequence line, final int index)
-    {
-        boolean isUnicode = 'u' == line.charAt(index) && index + UNICODE_DIGITS < line.length();
-        for (int i = 1; i <= UNICODE_DIGITS && isUnicode; i++)
-        {
-            isUnicode = Character.digit(line.charAt(index + i), 16) >= 0;
-        }
-        return isUnicode;
+        return BACKSLASH.matcher(line).replaceAll(backslash -> null == backslash.group(1) ? "$0$0" : "$0");
     }
 }

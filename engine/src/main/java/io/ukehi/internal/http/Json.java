@@ -1,8 +1,8 @@
 package io.ukehi.internal.http;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Writes maps, lists, texts, numbers, truth values and null as JSON (RFC 8259). */
 public final class Json
@@ -16,52 +16,22 @@ public final class Json
     /** The text of a value. */
     public static String of(final Object value)
     {
-        final StringBuilder text = new StringBuilder();
-        append(value, text);
-        return text.toString();
-    }
-
-    private static void append(final Object value, final StringBuilder text)
-    {
-        switch (value)
+        return switch (value)
         {
-            case null -> text.append("null");
-            case final Map<?, ?> map -> appendMap(map, text);
-            case final List<?> list -> appendList(list, text);
-            case final Number number -> text.append(number);
-            case final Boolean truth -> text.append(truth);
-            default -> appendText(value.toString(), text);
-        }
+            case null -> "null";
+            case final Map<?, ?> map -> map.entrySet().stream()
+                .map(entry -> quoted(entry.getKey().toString()) + ":" + of(entry.getValue()))
+                .collect(Collectors.joining(",", "{", "}"));
+            case final List<?> list -> list.stream().map(Json::of).collect(Collectors.joining(",", "[", "]"));
+            case final Number number -> number.toString();
+            case final Boolean truth -> truth.toString();
+            default -> quoted(value.toString());
+        };
     }
 
-    private static void appendMap(final Map<?, ?> map, final StringBuilder text)
+    private static String quoted(final String value)
     {
-        text.append('{');
-        for (final Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator(); entries.hasNext();)
-        {
-            final Map.Entry<?, ?> entry = entries.next();
-            appendText(entry.getKey().toString(), text);
-            text.append(':');
-            append(entry.getValue(), text);
-            text.append(entries.hasNext() ? "," : "");
-        }
-        text.append('}');
-    }
-
-    private static void appendList(final List<?> list, final StringBuilder text)
-    {
-        text.append('[');
-        for (int i = 0; i < list.size(); i++)
-        {
-            text.append(i > 0 ? "," : "");
-            append(list.get(i), text);
-        }
-        text.append(']');
-    }
-
-    private static void appendText(final String value, final StringBuilder text)
-    {
-        text.append('"');
+        final StringBuilder text = new StringBuilder("\"");
         for (final int c : value.codePoints().toArray())
         {
             if ('"' == c || '\\' == c)
@@ -78,6 +48,6 @@ public final class Json
                 text.appendCodePoint(c);
             }
         }
-        text.append('"');
+        return text.append('"').toString();
     }
 }

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.ArrayListUtil;
 
 /**
  * The clients' subscriptions at a node. In each cycle another one is first, and each sends a limited number of bytes.
@@ -235,11 +236,7 @@ public final class Streams
     private void remove(final int place)
     {
         final StreamSubscription removed = subscriptions.get(place);
-        final StreamSubscription last = subscriptions.remove(subscriptions.size() - 1);
-        if (place < subscriptions.size())
-        {
-            subscriptions.set(place, last);
-        }
+        ArrayListUtil.fastUnorderedRemove(subscriptions, place);
         removed.source.onClosed(removed);
     }
 
