@@ -541,12 +541,6 @@ public final class ClientContext
             responseStreamId(), termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }
 
-    /** The members, after {@link #conclude()}. */
-    List<ClientEndpoint> members()
-    {
-        return members;
-    }
-
     /**
      * Whether the client tells members how many endpoints it has; true by default. A single, empty member then begins
      * no cluster with this client's commands while the other members, which may hold the data, are down. Set it to

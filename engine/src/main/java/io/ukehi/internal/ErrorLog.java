@@ -47,13 +47,8 @@ public final class ErrorLog implements ErrorHandler
         }
     }
 
-    /** Counts a repetition of a reported error. */
-    void onRepeated(final Throwable throwable)
-    {
-        add(throwable);
-    }
-
-    private void add(final Throwable throwable)
+    /** Counts an error without passing it on, as for a repetition of a reported one. */
+    void add(final Throwable throwable)
     {
         count.incrementAndGet();
         kinds.computeIfAbsent(throwable.getClass(), kind -> new AtomicLong()).incrementAndGet();

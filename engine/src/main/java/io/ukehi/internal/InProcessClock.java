@@ -9,21 +9,15 @@ import org.agrona.concurrent.EpochClock;
  * takes the other for dead. This clock is far ahead of the system's, so the driver always takes the client for alive.
  * With {@link #DRIVER_TIMEOUT_MS} the client never gives up the driver, which announces its end anyway. The driver
  * keeps the system's clock, by which other processes see that it is alive.
+ *
+ * @param clock the driver's.
  */
-public final class InProcessClock implements EpochClock
+public record InProcessClock(EpochClock clock) implements EpochClock
 {
     private static final long AHEAD_MS = 10L * 365 * 24 * 60 * 60 * 1_000;
 
     /** To be set as the client's driver timeout, in milliseconds. */
     public static final long DRIVER_TIMEOUT_MS = 2 * AHEAD_MS;
-
-    private final EpochClock clock;
-
-    /** @param clock the driver's. */
-    public InProcessClock(final EpochClock clock)
-    {
-        this.clock = clock;
-    }
 
     @Override
     public long time()

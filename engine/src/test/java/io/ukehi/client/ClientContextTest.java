@@ -134,7 +134,7 @@ class ClientContextTest
             // Otherwise it looks for members on this machine, and asks which one is meant if several run.
             .aeronDirectoryName("none")
             .conclude()
-            .members();
+            .linkSettings().members();
         assertEquals(List.of(
             new ClientEndpoint(1, "aeron:udp?endpoint=host:9010", 100),
             new ClientEndpoint(2, "aeron:ipc", 102),

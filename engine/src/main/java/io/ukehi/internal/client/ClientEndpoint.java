@@ -36,19 +36,9 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
     /**
      * Reads a list as {@code 1=host:port,2=ipc,3=aeron:udp?endpoint=host:port|interface=eth1}.
      *
-     * @param list     to read.
-     * @param problems gets one sentence for each part that is wrong.
-     * @return the valid parts.
-     */
-    public static List<ClientEndpoint> parse(final String list, final List<String> problems)
-    {
-        return parse(list, 0, problems);
-    }
-
-    /**
-     * As {@link #parse(String, List)}, for members with several groups.
-     *
      * @param streamGroup the group whose streams to use: see {@link GroupStreams}.
+     * @param problems    gets one sentence for each part that is wrong.
+     * @return the valid parts.
      */
     public static List<ClientEndpoint> parse(
         final String list, final int streamGroup, final List<String> problems)

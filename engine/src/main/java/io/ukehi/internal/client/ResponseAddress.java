@@ -12,8 +12,11 @@ import java.util.List;
 /**
  * The address at which a client listens, and the one that it sends to each member. By default it sends this machine's
  * address on the route to the member, so that a client needs only the members' addresses.
+ *
+ * @param listenChannel of the client's subscription.
+ * @param host          the address for all members, or {@link #BY_ROUTE}.
  */
-public final class ResponseAddress
+public record ResponseAddress(String listenChannel, String host)
 {
     /** Each member gets this machine's address on the route to it. */
     public static final String BY_ROUTE = "";
@@ -22,16 +25,6 @@ public final class ResponseAddress
     private static final String AERON = "aeron:";
     private static final String LOOPBACK = "localhost";
     private static final String ANY_PORT = "0";
-
-    private final String listenChannel;
-    /** The address for all members, or {@link #BY_ROUTE}. */
-    private final String host;
-
-    private ResponseAddress(final String listenChannel, final String host)
-    {
-        this.listenChannel = listenChannel;
-        this.host = host;
-    }
 
     /**
      * Reads a setting that {@link #isRight}.
@@ -107,12 +100,6 @@ public final class ResponseAddress
     {
         final int colon = portColon(hostAndPort);
         return colon < 0 ? ANY_PORT : hostAndPort.substring(colon + 1);
-    }
-
-    /** The channel for the client's subscription. */
-    String listenChannel()
-    {
-        return listenChannel;
     }
 
     /**

@@ -107,12 +107,6 @@ public final class SnapshotOutput implements SnapshotJob
         return index;
     }
 
-    /** Term of that entry. */
-    public long term()
-    {
-        return term;
-    }
-
     /** The manifest. It is null while a snapshot is being taken, until that is complete. */
     public SnapshotManifest manifest()
     {

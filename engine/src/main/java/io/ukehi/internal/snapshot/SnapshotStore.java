@@ -216,12 +216,6 @@ public final class SnapshotStore
         return List.copyOf(damaged);
     }
 
-    /** Length of the chunks of all complete snapshots, in bytes. */
-    public long contentLength()
-    {
-        return snapshots.stream().mapToLong(SnapshotManifest::contentLength).sum();
-    }
-
     /** The helper, which runs on its own thread. */
     public SnapshotWorker worker()
     {

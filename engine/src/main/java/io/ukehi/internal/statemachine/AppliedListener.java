@@ -27,12 +27,8 @@ public interface AppliedListener extends SessionListener
      * @param term          of the entry.
      * @param payloadLength of the entry in bytes.
      */
-    default void onMalformed(final long index, final long term, final int payloadLength)
-    {
-    }
+    void onMalformed(long index, long term, int payloadLength);
 
     /** Timers have fired. */
-    default void onTimers()
-    {
-    }
+    void onTimers();
 }

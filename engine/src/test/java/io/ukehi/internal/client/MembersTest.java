@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class MembersTest
 {
-    private final Members members = new Members(ClientEndpoint.parse("1=ipc,2=b:2", new ArrayList<>()), 0, 0);
+    private final Members members = new Members(ClientEndpoint.parse("1=ipc,2=b:2", 0, new ArrayList<>()), 0, 0);
 
     /** The endpoints after a report. */
     private String after(final long index, final String list)

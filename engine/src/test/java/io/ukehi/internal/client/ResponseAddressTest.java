@@ -42,7 +42,7 @@ class ResponseAddressTest
     private static List<ClientEndpoint> members(final String list)
     {
         final List<String> problems = new ArrayList<>();
-        final List<ClientEndpoint> members = ClientEndpoint.parse(list, problems);
+        final List<ClientEndpoint> members = ClientEndpoint.parse(list, 0, problems);
         assertEquals(List.of(), problems);
         return members;
     }
