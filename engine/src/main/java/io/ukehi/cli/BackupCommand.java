@@ -29,8 +29,7 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = "Stores the cluster's state in a file, while the cluster goes on. The file gets its name when it " +
         "is complete and verified. A member sends it over HTTP: a follower, if one answers. Name a single member " +
-        "with -e to choose it. The file has all groups, each at an index of its own.",
-    mixinStandardHelpOptions = true)
+        "with -e to choose it. The file has all groups, each at an index of its own.")
 final class BackupCommand extends ClusterCommand
 {
     /** A member that has not even begun a snapshot after this time will not take one. */

@@ -33,7 +33,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "bridge",
     description = "Serves clients of Aeron Cluster, and imports its state.",
-    mixinStandardHelpOptions = true,
     subcommands = {BridgeCommand.Gateway.class, BridgeCommand.Import.class})
 final class BridgeCommand
 {
@@ -50,8 +49,7 @@ final class BridgeCommand
     @Command(
         name = "gateway",
         description = "Serves unchanged AeronCluster clients for members that run a ServiceBridge, until it is " +
-            "interrupted. It also reads Aeron's properties, such as aeron.cluster.max.sessions and aeron.dir.",
-        mixinStandardHelpOptions = true)
+            "interrupted. It also reads Aeron's properties, such as aeron.cluster.max.sessions and aeron.dir.")
     static final class Gateway implements Callable<Integer>
     {
         private static final int REPORT_INTERVAL_MS = 100;
@@ -137,8 +135,7 @@ final class BridgeCommand
     @Command(
         name = "import",
         description = "Makes data directories from the newest snapshot of a stopped member of Aeron Cluster: its " +
-            "service's state, timers, messages and sessions. Changes none of that member's files.",
-        mixinStandardHelpOptions = true)
+            "service's state, timers, messages and sessions. Changes none of that member's files.")
     static final class Import implements Callable<Integer>
     {
         @Mixin

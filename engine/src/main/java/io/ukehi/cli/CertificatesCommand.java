@@ -25,8 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "certificates",
     description = "Makes a certificate authority (CA) in a directory, and in it a directory for each name, with a " +
-        "key and certificates. Called again, it renews them with the same CA.",
-    mixinStandardHelpOptions = true)
+        "key and certificates. Called again, it renews them with the same CA.")
 final class CertificatesCommand implements Callable<Integer>
 {
     private static final int MAX_DAYS = 3650;

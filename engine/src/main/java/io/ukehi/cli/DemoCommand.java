@@ -31,8 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = "Runs a cluster of three processes under load, kills its leader in the middle, and checks that " +
-        "no acknowledged write is lost. Exit code 0 only then.",
-    mixinStandardHelpOptions = true)
+        "no acknowledged write is lost. Exit code 0 only then.")
 final class DemoCommand implements Callable<Integer>, LoadObserver
 {
     private static final int SIZE = 3;

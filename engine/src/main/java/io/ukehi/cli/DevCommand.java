@@ -18,8 +18,7 @@ import picocli.CommandLine.Option;
 /** {@code ukehi dev}: a whole cluster in one process, to try things out. */
 @Command(
     name = "dev",
-    description = "Runs a cluster of three in this process and prints commands to try.",
-    mixinStandardHelpOptions = true)
+    description = "Runs a cluster of three in this process and prints commands to try.")
 final class DevCommand implements Callable<Integer>
 {
     private static final String MEMBERS = "1=localhost:9001:9101,2=localhost:9002:9102,3=localhost:9003:9103";

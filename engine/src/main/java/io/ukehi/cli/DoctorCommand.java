@@ -18,8 +18,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = "Checks this machine for a member: settings, addresses, ports, round trips, certificates, disk, " +
         "shared memory, limits and clock. Run it before the member's first start, as the member's user. Exit code 1 " +
-        "if the member would not start or could not be reached.",
-    mixinStandardHelpOptions = true)
+        "if the member would not start or could not be reached.")
 final class DoctorCommand implements Callable<Integer>
 {
     @Option(

@@ -26,8 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lock",
     description = "Runs a command while it holds a lock, with the fencing token in the variable UKEHI_TOKEN. Exit " +
-        "code of the command; 1 if the lock was not free in time; 3 if the lock was lost and the command was ended.",
-    mixinStandardHelpOptions = true)
+        "code of the command; 1 if the lock was not free in time; 3 if the lock was lost and the command was ended.")
 final class LockCommand implements Callable<Integer>
 {
     static final String TOKEN_VARIABLE = "UKEHI_TOKEN";

@@ -29,7 +29,6 @@ import picocli.CommandLine.Parameters;
     description = "Prints the members that the leader knows. The subcommands change them while the cluster " +
         "runs, and wait until the change is committed. They show how a new voter catches up. Exit code 1 if " +
         "the change fails, or makes no progress within the timeout.",
-    mixinStandardHelpOptions = true,
     subcommands = {
         MembersCommand.Add.class, MembersCommand.Remove.class, MembersCommand.Replace.class,
         MembersCommand.Promote.class, ReaddressCommand.class,
@@ -165,8 +164,7 @@ final class MembersCommand extends ClusterCommand
     /** {@code ukehi members add MEMBER}. */
     @Command(
         name = "add",
-        description = "Makes a node a voter when it has caught up, or changes a member's address.",
-        mixinStandardHelpOptions = true)
+        description = "Makes a node a voter when it has caught up, or changes a member's address.")
     static final class Add extends ClusterCommand
     {
         @Option(names = "--learner",
@@ -212,8 +210,7 @@ final class MembersCommand extends ClusterCommand
     /** {@code ukehi members remove ID}. */
     @Command(
         name = "remove",
-        description = "Removes a member, which may be the leader. You can then stop its node.",
-        mixinStandardHelpOptions = true)
+        description = "Removes a member, which may be the leader. You can then stop its node.")
     static final class Remove extends ClusterCommand
     {
         @Parameters(index = "0", paramLabel = "ID")
@@ -230,8 +227,7 @@ final class MembersCommand extends ClusterCommand
     /** {@code ukehi members replace ID MEMBER}. */
     @Command(
         name = "replace",
-        description = "Replaces a member by a node, in one change, when the node has caught up.",
-        mixinStandardHelpOptions = true)
+        description = "Replaces a member by a node, in one change, when the node has caught up.")
     static final class Replace extends ClusterCommand
     {
         @Parameters(index = "0", paramLabel = "ID", description = "Member to be replaced.")
@@ -251,8 +247,7 @@ final class MembersCommand extends ClusterCommand
     /** {@code ukehi members promote ID}. */
     @Command(
         name = "promote",
-        description = "Makes a learner a voter when it has caught up.",
-        mixinStandardHelpOptions = true)
+        description = "Makes a learner a voter when it has caught up.")
     static final class Promote extends ClusterCommand
     {
         @Parameters(index = "0", paramLabel = "ID")

@@ -28,8 +28,7 @@ import picocli.CommandLine.Option;
 /** {@code ukehi node --config FILE}: runs one member with the store or the echo until a signal stops it. */
 @Command(
     name = "node",
-    description = "Runs a member of a cluster with the built-in key-value store, until it is interrupted.",
-    mixinStandardHelpOptions = true)
+    description = "Runs a member of a cluster with the built-in key-value store, until it is interrupted.")
 final class NodeCommand implements Callable<Integer>
 {
     private static final int REPORT_INTERVAL_MS = 250;

@@ -14,8 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "snapshot",
     description = "Makes members take a snapshot of their state, one after the other, and waits until each " +
-        "is durable. Exit code 1 if one makes no progress within the timeout.",
-    mixinStandardHelpOptions = true)
+        "is durable. Exit code 1 if one makes no progress within the timeout.")
 final class SnapshotCommand extends ClusterCommand
 {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -17,8 +17,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer, or members belong to different clusters.",
-    mixinStandardHelpOptions = true)
+        "leader, a member does not answer, or members belong to different clusters.")
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;

@@ -8,8 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code ukehi stepdown}: makes the leader give up leadership. */
 @Command(
     name = "stepdown",
-    description = "Makes the leader give up leadership, and waits until there is a leader again.",
-    mixinStandardHelpOptions = true)
+    description = "Makes the leader give up leadership, and waits until there is a leader again.")
 final class StepDownCommand extends ClusterCommand
 {
     @Override

@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code ukehi top}: the status of the members and the rate of entries, again and again. */
 @Command(
     name = "top",
-    description = "Shows the members and how many entries the cluster commits, until it is interrupted.",
-    mixinStandardHelpOptions = true)
+    description = "Shows the members and how many entries the cluster commits, until it is interrupted.")
 final class TopCommand extends ClusterCommand
 {
     /** Begins at the top left, and clears what is below. */

@@ -9,8 +9,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi transfer MEMBER}: hands leadership over. */
 @Command(
     name = "transfer",
-    description = "Hands leadership to a member and waits until it leads. Exit code 1 if it does not.",
-    mixinStandardHelpOptions = true)
+    description = "Hands leadership to a member and waits until it leads. Exit code 1 if it does not.")
 final class TransferCommand extends ClusterCommand
 {
     @Parameters(index = "0", paramLabel = "MEMBER")

@@ -34,9 +34,7 @@ import picocli.CommandLine.Command;
 /** Entry point of the command line: subcommands and error messages. Exit code 0, 1 for a failure, 2 for wrong usage. */
 @Command(
     name = "ukehi",
-    description = "Runs and drives clusters of Ukehi, a replication engine for low-latency Java.",
-    mixinStandardHelpOptions = true,
-    versionProvider = UkehiTool.Version.class)
+    description = "Runs and drives clusters of Ukehi, a replication engine for low-latency Java.")
 public final class UkehiTool
 {
     /** They describe the other commands. */
@@ -108,7 +106,17 @@ public final class UkehiTool
                 commandLine.addSubcommand(name, command);
             }
         });
+        addHelpOptions(commandLine);
+        final String version = UkehiTool.class.getPackage().getImplementationVersion();
+        commandLine.getCommandSpec().version("ukehi " + (null == version ? "(not packaged)" : version));
         return commandLine;
+    }
+
+    /** Gives a command and all below it {@code --help} and {@code --version}. */
+    private static void addHelpOptions(final CommandLine command)
+    {
+        command.getCommandSpec().mixinStandardHelpOptions(true);
+        command.getSubcommands().values().forEach(UkehiTool::addHelpOptions);
     }
 
     static int run(final String... args)
@@ -205,16 +213,5 @@ public final class UkehiTool
             case AccessDeniedException denied -> "no permission to read or write " + denied.getFile();
             default -> failure.getMessage();
         };
-    }
-
-    /** The version of the jar. */
-    static final class Version implements CommandLine.IVersionProvider
-    {
-        @Override
-        public String[] getVersion()
-        {
-            final String version = UkehiTool.class.getPackage().getImplementationVersion();
-            return new String[]{"ukehi " + (null == version ? "(not packaged)" : version)};
-        }
     }
 }

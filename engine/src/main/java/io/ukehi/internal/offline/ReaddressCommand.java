@@ -24,8 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "readdress",
     description = "Tells a stopped member the new addresses of all members, if so many have moved that no leader " +
         "can be elected. Changes its data directory, but not the log. Run it for each member; you may repeat it. If " +
-        "a leader can be elected, use \"ukehi members add\".",
-    mixinStandardHelpOptions = true)
+        "a leader can be elected, use \"ukehi members add\".")
 public final class ReaddressCommand implements Callable<Integer>
 {
     @Mixin

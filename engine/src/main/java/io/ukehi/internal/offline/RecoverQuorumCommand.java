@@ -28,8 +28,7 @@ import picocli.CommandLine.Option;
     name = "recover-quorum",
     description = "Lets a stopped member vote again although it may have lost acknowledged entries. Use it only if " +
         "half of the members or more are doubtful or lost for good, so that no leader can be elected. Entries that " +
-        "only those members had acknowledged are lost. With --voters, the learners of a second site take over.",
-    mixinStandardHelpOptions = true)
+        "only those members had acknowledged are lost. With --voters, the learners of a second site take over.")
 public final class RecoverQuorumCommand implements Callable<Integer>
 {
     @Mixin

@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = "Makes data directories of a new cluster from a backup. Start its members on them as usual, with " +
         "the same list. Members of the old cluster cannot join. Changes nothing if the file is damaged, the list is " +
-        "wrong or a directory is not empty.",
-    mixinStandardHelpOptions = true)
+        "wrong or a directory is not empty.")
 public final class RestoreCommand implements Callable<Integer>
 {
     private static final int HEX = 16;

@@ -7,7 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "wal",
     description = "Inspects the log of a data directory, checks it, converts it, or salvages what is intact.",
-    mixinStandardHelpOptions = true,
     subcommands = {
         WalInspectCommand.class, WalVerifyCommand.class, WalDumpCommand.class, WalSalvageCommand.class,
         WalConvertCommand.class, CommandLine.HelpCommand.class})

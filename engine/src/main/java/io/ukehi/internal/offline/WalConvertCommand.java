@@ -8,8 +8,7 @@ import picocli.CommandLine.Mixin;
 /** {@code ukehi wal convert DIR TARGET}: copies a directory of older formats to a native one. */
 @Command(
     name = "convert",
-    description = "Copies a log, in any format, to a new directory on which a node can start. Refuses a damaged one.",
-    mixinStandardHelpOptions = true)
+    description = "Copies a log, in any format, to a new directory on which a node can start. Refuses a damaged one.")
 final class WalConvertCommand implements Callable<Integer>
 {
     @Mixin

@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi wal dump DIR}: entries as text, as JSON lines, or one short line each. */
 @Command(
     name = "dump",
-    description = "Prints the entries of a log up to its end or to the first damage. Exit code 1 if it is damaged.",
-    mixinStandardHelpOptions = true)
+    description = "Prints the entries of a log up to its end or to the first damage. Exit code 1 if it is damaged.")
 final class WalDumpCommand implements Callable<Integer>
 {
     private static final int PREVIEW_LENGTH = 32;

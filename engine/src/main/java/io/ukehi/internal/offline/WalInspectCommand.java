@@ -10,8 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi wal inspect DIR}: segments, durable mark, term and vote, identity. */
 @Command(
     name = "inspect",
-    description = "Prints the content of a data directory. Changes nothing; a node may run on it.",
-    mixinStandardHelpOptions = true)
+    description = "Prints the content of a data directory. Changes nothing; a node may run on it.")
 final class WalInspectCommand implements Callable<Integer>
 {
     @Parameters(index = "0", paramLabel = "DIR", description = "Data directory.")

@@ -14,8 +14,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "salvage",
     description = "Copies the entries before the first damage of a log to a new directory, and reports what it " +
-        "left out, also in TARGET/" + WalSalvageCommand.REPORT_FILE + ".",
-    mixinStandardHelpOptions = true)
+        "left out, also in TARGET/" + WalSalvageCommand.REPORT_FILE + ".")
 final class WalSalvageCommand implements Callable<Integer>
 {
     static final String REPORT_FILE = "salvage-report.txt";

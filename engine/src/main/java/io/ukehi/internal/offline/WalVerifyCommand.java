@@ -11,8 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = "Checks every byte of a log. Exit code 0 if nothing is damaged (a torn tail, never reported " +
-        "durable, is not damage), 1 if something is, and says where.",
-    mixinStandardHelpOptions = true)
+        "durable, is not damage), 1 if something is, and says where.")
 final class WalVerifyCommand implements Callable<Integer>
 {
     @Parameters(index = "0", paramLabel = "DIR", description = "Data directory.")

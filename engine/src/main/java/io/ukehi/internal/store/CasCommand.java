@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
     name = "cas",
     description = "Stores a value under a key if its present value is the expected one. Exit code 1 if it is " +
         "not, 4 if that is unknown.",
-    mixinStandardHelpOptions = true,
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class CasCommand extends ClusterCommand
 {

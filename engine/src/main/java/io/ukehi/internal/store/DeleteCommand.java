@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
     name = "delete",
     description = "Removes the value, or breaks the lock, under a key. Exit code 1 if there was none, 4 if that is " +
         "unknown.",
-    mixinStandardHelpOptions = true,
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class DeleteCommand extends ClusterCommand
 {

@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "export",
     description = "Prints all keys and values for \"ukehi import\", a JSON object a line: \"key\" and \"value\", or " +
         "\"keyBase64\" and \"valueBase64\" for bytes that are not UTF-8. Leaves out locks, which belong to their " +
-        "holders, and keys that expire. Writes may come between two lines; a backup has the state at one moment.",
-    mixinStandardHelpOptions = true)
+        "holders, and keys that expire. Writes may come between two lines; a backup has the state at one moment.")
 public final class ExportCommand implements Callable<Integer>
 {
     @Mixin

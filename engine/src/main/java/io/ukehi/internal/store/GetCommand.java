@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     description = "Prints the value under a key. Exit code 1 if there is none, 4 if that is unknown.",
-    mixinStandardHelpOptions = true,
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class GetCommand extends ClusterCommand
 {

@@ -30,8 +30,7 @@ import picocli.CommandLine.Command;
     name = "import",
     description = "Stores keys and values from standard input: JSON objects, one a line, as \"ukehi export\" and " +
         "\"ukehi scan --format json\" print them. Replaces values, but no locks. You may repeat it after a failure. " +
-        "Exit code 4 if it is unknown whether some values are stored.",
-    mixinStandardHelpOptions = true)
+        "Exit code 4 if it is unknown whether some values are stored.")
 public final class ImportCommand extends ClusterCommand
 {
     /** Entries under way at a time, and their bytes. */

@@ -15,8 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi put KEY VALUE}. */
 @Command(
     name = "put",
-    description = "Stores a value under a key. Exit code 1 if it is not stored, 4 if that is unknown.",
-    mixinStandardHelpOptions = true)
+    description = "Stores a value under a key. Exit code 1 if it is not stored, 4 if that is unknown.")
 public final class PutCommand extends ClusterCommand
 {
     @Parameters(index = "0", paramLabel = "KEY")

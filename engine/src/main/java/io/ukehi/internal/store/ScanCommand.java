@@ -10,8 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi scan [PREFIX]}. */
 @Command(
     name = "scan",
-    description = "Prints keys and values in the order of the keys, separated by a tab.",
-    mixinStandardHelpOptions = true)
+    description = "Prints keys and values in the order of the keys, separated by a tab.")
 public final class ScanCommand extends ClusterCommand
 {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")

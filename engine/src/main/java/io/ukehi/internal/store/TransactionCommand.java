@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
     name = "txn",
     description = "Changes several keys at once, if all conditions hold. Exit code 1 if one does not, 4 if that is " +
         "unknown. Replaces and removes locks as well.",
-    mixinStandardHelpOptions = true,
     exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
 public final class TransactionCommand extends ClusterCommand
 {
