@@ -27,7 +27,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** What a member stores: term and vote, the log, and snapshots. */
 final class NodeStorage
@@ -157,8 +156,7 @@ final class NodeStorage
     {
         if (snapshotIndex > 0)
         {
-            final byte[] members = snapshots.newest().members();
-            return Configuration.decode(new UnsafeBuffer(members), 0, members.length);
+            return Configuration.decode(snapshots.newest().members());
         }
         if (context.joining())
         {

@@ -53,20 +53,13 @@ public final class HttpEndpoint implements AutoCloseable
     /**
      * Opens the port and answers from then on.
      *
-     * @param address to listen at.
-     * @param member  what to serve.
-     * @param access  says which requests to accept.
-     * @param name    of the threads.
+     * @param address       that clients use.
+     * @param listenAddress the same, or another one to which the connections of that address are passed on.
+     * @param member        what to serve.
+     * @param access        says which requests to accept.
+     * @param name          of the threads.
      * @throws IOException if the address cannot be used, for example because another process has the port.
      */
-    public HttpEndpoint(
-        final InetSocketAddress address, final ServedMember member, final HttpAccess access, final String name)
-        throws IOException
-    {
-        this(address, address, member, access, name);
-    }
-
-    /** The same, for an endpoint that listens elsewhere, and to which the connections of its address are passed on. */
     public HttpEndpoint(
         final InetSocketAddress address,
         final InetSocketAddress listenAddress,
@@ -79,17 +72,6 @@ public final class HttpEndpoint implements AutoCloseable
     }
 
     HttpEndpoint(
-        final InetSocketAddress address,
-        final ServedMember member,
-        final HttpAccess access,
-        final String name,
-        final long maxRequestNs)
-        throws IOException
-    {
-        this(address, address, member, access, name, maxRequestNs);
-    }
-
-    private HttpEndpoint(
         final InetSocketAddress address,
         final InetSocketAddress listenAddress,
         final ServedMember member,

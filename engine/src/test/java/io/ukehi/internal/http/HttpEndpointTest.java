@@ -45,8 +45,13 @@ class HttpEndpointTest
     @BeforeEach
     void open() throws IOException
     {
-        endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS, "test-http", MAX_REQUEST_NS);
+        endpoint = open(0, ACCESS, MAX_REQUEST_NS);
+    }
+
+    private HttpEndpoint open(final int port, final HttpAccess access, final long maxRequestNs) throws IOException
+    {
+        final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        return new HttpEndpoint(address, address, member, access, "test-http", maxRequestNs);
     }
 
     @AfterEach
@@ -203,8 +208,7 @@ class HttpEndpointTest
     void shouldGiveABackupMoreTimeThanAnotherRequest() throws Exception
     {
         endpoint.close();
-        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS,
-            "test-http", TimeUnit.SECONDS.toNanos(2));
+        endpoint = open(0, ACCESS, TimeUnit.SECONDS.toNanos(2));
         final int length = 6 * 1024 * 1024;
         final Content content = serve(length, length / 3);
         assertEquals(length, ask("POST", "/admin/backup", "Authorization", "Bearer " + TOKEN).body().length());
@@ -279,9 +283,7 @@ class HttpEndpointTest
     void shouldRefuseEveryOperatorWhenThereIsNoToken() throws Exception
     {
         endpoint.close();
-        endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member,
-            HttpAccess.of(null, null), "test-http");
+        endpoint = open(0, HttpAccess.of(null, null), MAX_REQUEST_NS);
         assertEquals(403, ask("POST", "/admin/step-down", "Authorization", "Bearer null").statusCode());
         assertEquals(List.of(), member.requests);
     }
@@ -357,9 +359,7 @@ class HttpEndpointTest
     @Test
     void shouldFailWhenThePortIsTaken()
     {
-        assertThrows(BindException.class, () -> new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.port()), member,
-            HttpAccess.of(null, null), "second"));
+        assertThrows(BindException.class, () -> open(endpoint.port(), HttpAccess.of(null, null), MAX_REQUEST_NS));
     }
 
     @Test
@@ -368,9 +368,7 @@ class HttpEndpointTest
         final int port = endpoint.port();
         ask("GET", "/health/live");
         endpoint.close();
-        endpoint = new HttpEndpoint(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), port), member,
-            HttpAccess.of(null, null), "second");
+        endpoint = open(port, HttpAccess.of(null, null), MAX_REQUEST_NS);
         assertEquals(200, ask("GET", "/health/live").statusCode());
     }
 
@@ -388,8 +386,7 @@ class HttpEndpointTest
     void shouldAnswerProbesWhileOtherRequestsAreUnfinished(final String unfinished) throws Exception
     {
         endpoint.close();
-        endpoint = new HttpEndpoint(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), member, ACCESS,
-            "test-http", TimeUnit.HOURS.toNanos(1));
+        endpoint = open(0, ACCESS, TimeUnit.HOURS.toNanos(1));
         final List<Socket> sockets = new ArrayList<>();
         try
         {

@@ -87,8 +87,9 @@ class PageTest
         other.status = status(2, MARKUP);
         other.status.put("damagedIndex", 42);
         final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (HttpEndpoint second = new HttpEndpoint(address, other, HttpAccess.of(null, null), "second");
-            HttpEndpoint first = new HttpEndpoint(address, leader, HttpAccess.of("a token of a test", null), "first"))
+        try (HttpEndpoint second = new HttpEndpoint(address, address, other, HttpAccess.of(null, null), "second");
+            HttpEndpoint first = new HttpEndpoint(
+                address, address, leader, HttpAccess.of("a token of a test", null), "first"))
         {
             leader.neighbours = List.of(
                 neighbour(1, first.port(), "voter"), neighbour(2, second.port(), "voter"), neighbour(3, 1, "voter"));
