@@ -58,14 +58,14 @@ class ArchitectureTest
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
         "tap", "push", "testkit", "bridge",
-        "internal.aeron", "internal.storage", "internal.segment", "internal.records", "internal.log",
+        "internal.aeron", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
         "internal.security", "internal.options", "internal.store");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
-        "fencing", "kv", "internal.storage", "internal.segment", "internal.records", "internal.log",
+        "fencing", "kv", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica");
 
@@ -87,16 +87,14 @@ class ArchitectureTest
         "statemachine,          'raft',                                                  'agrona'",
         "internal.storage,      'log',                                                   'agrona'",
         "internal.segment,      'log internal.storage',                                  'agrona'",
-        "internal.records,      'log internal.storage internal.segment internal.raft',   'agrona'",
-        "internal.log,          'log internal.storage internal.segment internal.records " +
-            "internal.raft',                                                             'agrona'",
+        "internal.log,          'log internal.storage internal.segment internal.raft',   'agrona'",
         "internal.snapshot,     'log internal.storage',                                  'agrona'",
         "internal.raft,         'raft',                                                  'agrona'",
         "internal.consensus,    'fencing raft internal.raft',                            'agrona'",
         "internal.statemachine, 'raft statemachine internal.raft codecs.entry',          'agrona'",
         "internal.aeron,        'statemachine internal.security',                        'agrona aeron'",
         "internal.transport,    'statemachine internal.aeron internal.raft codecs',      'agrona aeron'",
-        "internal.replica,      'fencing log raft statemachine internal.storage internal.records internal.log " +
+        "internal.replica,      'fencing log raft statemachine internal.storage internal.log " +
             "internal.snapshot internal.raft internal.consensus internal.statemachine " +
             "codecs.client codecs.entry', " +
             "'agrona'",

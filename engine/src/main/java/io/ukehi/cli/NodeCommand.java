@@ -1,9 +1,9 @@
 package io.ukehi.cli;
 
 import io.ukehi.internal.EventLine;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.options.StopSignal;
 import io.ukehi.internal.options.Supervisor;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.storage.Storage;

@@ -1,6 +1,6 @@
 package io.ukehi.log;
 
-import io.ukehi.internal.records.DoubtFile;
+import io.ukehi.internal.log.DoubtFile;
 
 /**
  * What a node does about damage to durable data. No policy leaves a gap in the log. If acknowledged entries may be

@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
-import io.ukehi.internal.records.DoubtFile;
 
 /**
  * This node may have lost entries that it had acknowledged. Reported once at the start, never thrown: the node follows

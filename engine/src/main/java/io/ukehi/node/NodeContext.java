@@ -19,7 +19,7 @@ import io.ukehi.internal.aeron.SharedMemory;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
-import io.ukehi.internal.records.IdentityFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;

@@ -8,7 +8,7 @@ import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
-import io.ukehi.internal.records.IdentityFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.FreePorts;
-import io.ukehi.internal.records.IdentityFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.trial.EchoStateMachine;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.offline.WalReader;
-import io.ukehi.internal.records.AddressFile;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

@@ -3,11 +3,11 @@ package io.ukehi.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.records.DoubtFile;
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import java.util.SplittableRandom;

@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.records.HardStateFile;
+import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.snapshot.SnapshotChunk;

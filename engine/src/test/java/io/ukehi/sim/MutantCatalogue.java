@@ -184,7 +184,7 @@ final class MutantCatalogue
             "catch (final StorageFullException ex)\n        {\n            discardPreparing();",
             "catch (final StorageFullException ex)\n        {\n            if (null != ex)\n            {\n" +
             "                throw new IllegalStateException(ex);\n            }\n            discardPreparing();");
-        add(1, "term and vote are not forced", "internal/records/TwoCopyFile",
+        add(1, "term and vote are not forced", "internal/log/TwoCopyFile",
             "            file.force();\n", "");
     }
 
@@ -258,7 +258,7 @@ final class MutantCatalogue
             "Math.min(eligibility.vouchedFor(verifiedIndex), durableIndex)");
         add(48, "a cluster's first entry comes before a majority may vote for it", "internal/consensus/Doubt",
             "vouchingCount < (bootstrap.isEarly() ? voters : Quorum.size(voters)) || !mayStand()", "false");
-        add(48, "a doubt is not kept", "internal/records/DoubtFile",
+        add(48, "a doubt is not kept", "internal/log/DoubtFile",
             "            create(index, storedTerm, newReason);\n", "");
     }
 

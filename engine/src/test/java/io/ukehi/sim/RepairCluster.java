@@ -2,15 +2,15 @@ package io.ukehi.sim;
 
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.RecordingSender;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;

@@ -3,9 +3,9 @@ package io.ukehi.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;

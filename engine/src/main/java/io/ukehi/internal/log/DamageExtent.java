@@ -1,7 +1,6 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.SegmentFiles;

@@ -1,8 +1,5 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentScan;

@@ -2,9 +2,6 @@ package io.ukehi.internal.log;
 
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;

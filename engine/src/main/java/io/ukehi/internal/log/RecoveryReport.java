@@ -1,6 +1,5 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.log.WalFault;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;

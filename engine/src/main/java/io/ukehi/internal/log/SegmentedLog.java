@@ -7,7 +7,6 @@ import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;

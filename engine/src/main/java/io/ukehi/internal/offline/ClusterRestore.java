@@ -1,9 +1,9 @@
 package io.ukehi.internal.offline;
 
 import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.BackupReader;

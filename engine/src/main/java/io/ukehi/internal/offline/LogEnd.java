@@ -1,8 +1,8 @@
 package io.ukehi.internal.offline;
 
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.storage.FileStorage;

@@ -1,8 +1,8 @@
 package io.ukehi.internal.offline;
 
 import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.replica.AddressOverrides;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;

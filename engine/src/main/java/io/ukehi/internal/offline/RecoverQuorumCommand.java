@@ -1,9 +1,9 @@
 package io.ukehi.internal.offline;
 
+import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.records.ClusterFile;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import java.io.IOException;

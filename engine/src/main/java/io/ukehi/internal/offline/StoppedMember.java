@@ -1,7 +1,7 @@
 package io.ukehi.internal.offline;
 
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.options.Output;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import java.io.BufferedReader;
 import java.io.IOException;

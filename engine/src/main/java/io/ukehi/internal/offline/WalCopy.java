@@ -2,12 +2,12 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.LockedFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.options.Output;
 import io.ukehi.internal.raft.Refusal;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderLogs;

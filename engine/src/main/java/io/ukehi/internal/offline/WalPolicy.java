@@ -1,7 +1,7 @@
 package io.ukehi.internal.offline;
 
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
-import io.ukehi.internal.records.DoubtFile;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;

@@ -2,10 +2,10 @@ package io.ukehi.internal.offline;
 
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
-import io.ukehi.internal.records.SegmentsFile;
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.log.SegmentsFile;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderFrame;

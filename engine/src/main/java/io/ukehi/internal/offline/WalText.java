@@ -1,9 +1,9 @@
 package io.ukehi.internal.offline;
 
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.options.Output;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.log.RecoveryCase;
 import java.io.PrintStream;
 import java.util.Map;

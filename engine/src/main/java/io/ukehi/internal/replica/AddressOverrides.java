@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.records.AddressFile;
 import io.ukehi.internal.storage.Storage;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.records.ClusterFile;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.storage.Storage;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;

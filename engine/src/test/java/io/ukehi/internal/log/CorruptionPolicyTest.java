@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.log.CorruptionException;

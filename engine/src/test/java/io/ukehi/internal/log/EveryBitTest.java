@@ -8,9 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.offline.WalReader;
 import io.ukehi.internal.offline.WalReport;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.log.CorruptionException;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Storage;

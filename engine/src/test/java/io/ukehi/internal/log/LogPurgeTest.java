@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.log.Durability;
 import io.ukehi.sim.SimDisk;

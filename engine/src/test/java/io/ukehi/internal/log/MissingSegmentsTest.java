@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.offline.WalReader;
-import io.ukehi.internal.records.DoubtFile;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;

@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.offline.SegmentReport;
 import io.ukehi.internal.offline.WalReader;
 import io.ukehi.internal.raft.Refusal;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.OlderLogs;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.log.CorruptionException;

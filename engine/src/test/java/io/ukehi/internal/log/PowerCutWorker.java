@@ -1,6 +1,5 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.ukehi.internal.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ukehi.internal.records.SegmentsFile;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.log.CorruptionException;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.offline.WalReader;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;

@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogCursor;
 import io.ukehi.internal.log.LogHarness;
 import io.ukehi.internal.log.OlderFixtures;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.records.HardStateFile;
-import io.ukehi.internal.records.IdentityFile;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;

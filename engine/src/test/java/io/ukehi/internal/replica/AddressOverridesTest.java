@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.log.AddressFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.records.AddressFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.RecordingSender;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.SessionState;

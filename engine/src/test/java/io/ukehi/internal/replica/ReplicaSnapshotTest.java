@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.AckKind;
@@ -15,7 +16,6 @@ import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.Messages;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.raft.SnapshotSink;
-import io.ukehi.internal.records.HardStateFile;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotStore;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.records;
+package io.ukehi.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.log.LogHarness;
-import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;

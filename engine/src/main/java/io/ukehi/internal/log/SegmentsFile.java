@@ -1,4 +1,4 @@
-package io.ukehi.internal.records;
+package io.ukehi.internal.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -57,7 +57,7 @@ public final class SegmentsFile implements AutoCloseable
     }
 
     /** Opens the record of a directory, but does not create or repair one. */
-    public static SegmentsFile open(final Storage storage)
+    static SegmentsFile open(final Storage storage)
     {
         final SegmentsFile segments = new SegmentsFile(storage);
         if (TwoCopyFile.existsIn(storage, FILE_NAME))
@@ -103,19 +103,19 @@ public final class SegmentsFile implements AutoCloseable
     }
 
     /** Whether the directory names its newest segment. Directories of the first version do not. */
-    public boolean isKnown()
+    boolean isKnown()
     {
         return null != file;
     }
 
     /** Sequence of the newest segment that may have been used. */
-    public long newest()
+    long newest()
     {
         return null == file ? SegmentScan.NO_SEQUENCE : file.record.getLong(NEWEST_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Whether segments may be missing because they were never forced and the machine has restarted. */
-    public boolean isLostWithMachine(final long bootId)
+    boolean isLostWithMachine(final long bootId)
     {
         return null != file && isUnforced() &&
             (0 == bootId || file.record.getLong(BOOT_OFFSET, LITTLE_ENDIAN) != bootId);
@@ -127,7 +127,7 @@ public final class SegmentsFile implements AutoCloseable
     }
 
     /** Called before a segment is used, when its name is as durable as the log. */
-    public void raise(final long sequence)
+    void raise(final long sequence)
     {
         file.record.putLong(NEWEST_OFFSET, sequence, LITTLE_ENDIAN);
         try
@@ -152,7 +152,7 @@ public final class SegmentsFile implements AutoCloseable
     /**
      * Called before segments after this one are deleted or renamed; durable on return. Does nothing if there are none.
      */
-    public void lower(final long sequence)
+    void lower(final long sequence)
     {
         if (newest() > sequence)
         {
@@ -169,7 +169,7 @@ public final class SegmentsFile implements AutoCloseable
      * @param bootId     of the machine's present run.
      * @param isUnforced whether this run creates further segments and does not force them.
      */
-    public void store(final long sequence, final long bootId, final boolean isUnforced)
+    void store(final long sequence, final long bootId, final boolean isUnforced)
     {
         final int flags = isUnforced ? UNFORCED : 0;
         if (null == file)

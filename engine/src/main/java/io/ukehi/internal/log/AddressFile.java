@@ -1,4 +1,4 @@
-package io.ukehi.internal.records;
+package io.ukehi.internal.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.records;
+package io.ukehi.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
