@@ -42,7 +42,6 @@ import picocli.CommandLine.Option;
 final class LoadCommand implements Callable<Integer>
 {
     private static final int KEYS_DEFAULT = 10_000;
-    private static final int FRAGMENT_LIMIT = 256;
     private static final String REMEDY =
         "Start members with \"ukehi node --echo\", or add --store if they run the built-in store.";
     /** After Ctrl-C, for the last answers and the removal of the keys. */
@@ -131,7 +130,7 @@ final class LoadCommand implements Callable<Integer>
         for (final ClientContext context : contexts)
         {
             final int group = clients.size();
-            final UkehiClient client = UkehiClient.connect(asLoad(context));
+            final UkehiClient client = UkehiClient.connect(LoadClient.configure(context));
             clients.add(client);
             final MemberStatus leader = client.status(client.leaderId(), cluster.timeoutNs());
             leaders.add(leader);
@@ -165,12 +164,6 @@ final class LoadCommand implements Callable<Integer>
         {
             throw new IllegalStateException("no echo answers. " + REMEDY + "\n" + ex.getMessage(), ex);
         }
-    }
-
-    /** The generator's thread runs the media driver, as in the benchmarks. */
-    private static ClientContext asLoad(final ClientContext context)
-    {
-        return context.useDriverInvoker(true).fragmentLimit(FRAGMENT_LIMIT);
     }
 
     private void checkStore(final UkehiClient client, final MemberStatus leader)
@@ -239,7 +232,7 @@ final class LoadCommand implements Callable<Integer>
         }
         else if (Measure.SUBSCRIBERS == measure)
         {
-            final ClientContext context = asLoad(cluster.contextsOfKeys().get(group));
+            final ClientContext context = LoadClient.configure(cluster.contextsOfKeys().get(group));
             if (!Strings.isEmpty(context.aeronDirectoryName()))
             {
                 // Two media drivers cannot share a directory.

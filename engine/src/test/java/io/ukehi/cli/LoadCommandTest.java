@@ -1,5 +1,7 @@
 package io.ukehi.cli;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,17 +15,21 @@ import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.trial.EchoStateMachine;
 import io.ukehi.internal.trial.LoadClient;
+import io.ukehi.internal.trial.LoadGenerator;
+import io.ukehi.internal.trial.LoadObserver;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.tap.LogSubscriber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,6 +37,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.YieldingIdleStrategy;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +181,55 @@ class LoadCommandTest
             final UnsafeBuffer query = new UnsafeBuffer(new byte[Long.BYTES]);
             assertEquals(LoadClient.MAX_READS,
                 IntStream.range(0, 1_000).filter(i -> load.offer(query, 0, Long.BYTES)).count());
+        }
+    }
+
+    @Test
+    void shouldKeepOneUnderWayWhenACommandOfALostSessionComesBack()
+    {
+        final Semaphore sessionLost = new Semaphore(0);
+        start(1, () -> new StateMachine()
+        {
+            @Override
+            public void onCommand(
+                final CommandHeader header, final DirectBuffer bytes, final int at, final int length, final Reply reply)
+            {
+                sessionLost.acquireUninterruptibly();
+                reply.put(bytes, at, length);
+            }
+        });
+        final Supplier<ClientContext> context = () -> new ClientContext().embeddedDriver(true).endpoints(endpoint);
+        try (UkehiClient client = UkehiClient.connect(context.get().messageTimeoutNs(MILLISECONDS.toNanos(300)));
+            LoadClient load = new LoadClient(client, null))
+        {
+            load.subscribe(LogSubscriber.from(context.get(), LogSubscriber.NEXT), true);
+            load.awaitSubscriber(load, SECONDS.toNanos(30));
+            final List<long[]> echoes = new ArrayList<>();
+
+            new LoadGenerator(load, Long.BYTES, YieldingIdleStrategy.INSTANCE, new LoadObserver()
+            {
+                @Override
+                public void onEcho(final long index, final long dueNs, final long nowNs, final boolean isMeasured)
+                {
+                    echoes.add(new long[]{dueNs, nowNs});
+                }
+
+                @Override
+                public boolean onTick(final long nowNs)
+                {
+                    sessionLost.release(client.stats().sessionsLost() > 0 ? 10_000 : 0);
+                    return echoes.size() < 50;
+                }
+            }).closedLoop(1, 0, SECONDS.toNanos(60));
+
+            final long overlaps =
+                IntStream.range(1, echoes.size()).filter(i -> echoes.get(i)[0] - echoes.get(i - 1)[1] < 0).count();
+            assertTrue(echoes.size() >= 50 && overlaps <= client.stats().sessionsLost(),
+                overlaps + " of " + echoes.size() + " commands were sent before the one before had come back");
+        }
+        finally
+        {
+            sessionLost.release(10_000);
         }
     }
 

@@ -222,7 +222,6 @@ final class AeronClusterSystem implements EchoSystem
         private final Drivers.Connection connection;
         private final AeronCluster cluster;
         private EchoListener listener;
-        private long underWay;
         private long keepAliveNs = System.nanoTime();
 
         /** Connects through the channels that the context names. Closes the connection when it is closed or fails. */
@@ -246,9 +245,7 @@ final class AeronClusterSystem implements EchoSystem
         @Override
         public boolean offer(final DirectBuffer buffer, final int offset, final int length)
         {
-            final boolean isTaken = cluster.offer(buffer, offset, length) > 0;
-            underWay += isTaken ? 1 : 0;
-            return isTaken;
+            return cluster.offer(buffer, offset, length) > 0;
         }
 
         @Override
@@ -282,7 +279,6 @@ final class AeronClusterSystem implements EchoSystem
             final int length,
             final Header header)
         {
-            underWay--;
             listener.onEcho(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN));
         }
 
@@ -291,10 +287,7 @@ final class AeronClusterSystem implements EchoSystem
         public void onNewLeader(
             final long clusterSessionId, final long leadershipTermId, final int leaderMemberId, final String endpoints)
         {
-            for (; underWay > 0; underWay--)
-            {
-                listener.onLost();
-            }
+            listener.onAllInDoubt();
         }
 
         @Override

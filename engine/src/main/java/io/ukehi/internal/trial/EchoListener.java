@@ -4,6 +4,9 @@ package io.ukehi.internal.trial;
 @FunctionalInterface
 public interface EchoListener
 {
+    /** Ignores everything. */
+    EchoListener NONE = stampNs -> {};
+
     /**
      * A command has come back, committed and applied.
      *
@@ -24,6 +27,11 @@ public interface EchoListener
 
     /** A command will not come back, so a closed loop may send another one in its place. */
     default void onLost()
+    {
+    }
+
+    /** Each command under way may be lost, or may still come back. A closed loop waits for none of them. */
+    default void onAllInDoubt()
     {
     }
 }

@@ -2,6 +2,7 @@ package io.ukehi.internal.trial;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
 import io.ukehi.client.ReplyListener;
@@ -35,7 +36,9 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     /** A member refuses more queries of a client. A read that is due waits here instead, and that time counts. */
     public static final int MAX_READS = ClientGatewayConfig.QUERY_LIMIT;
 
-    private static final EchoListener NOBODY = stampNs -> {};
+    /** Of one poll, for the clients of all loads. */
+    public static final int FRAGMENT_LIMIT = 256;
+
     /** For stale reads; the default of {@code ukehi get}. */
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,7 +48,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     private final Long2LongHashMap stampsNs = new Long2LongHashMap(Long.MIN_VALUE);
     /** All that this client has had. A subscriber also gets the commands of other clients. */
     private final LongHashSet sessionIds = new LongHashSet();
-    private EchoListener listener = NOBODY;
+    private EchoListener listener = EchoListener.NONE;
     /** Null for commands. */
     private Consistency reads;
     private LogSubscriber subscriber;
@@ -62,6 +65,12 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     {
         this.client = client;
         this.keys = keys;
+    }
+
+    /** Gives a client the settings of a load: the generator's thread runs its media driver. Returns the context. */
+    public static ClientContext configure(final ClientContext context)
+    {
+        return context.embeddedDriver(true).useDriverInvoker(true).fragmentLimit(FRAGMENT_LIMIT);
     }
 
     /** Sends queries instead of commands. */
@@ -110,7 +119,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
             {
                 throw new IllegalStateException("no member sends its log:" + subscriber.describeMembers());
             }
-            polled.poll(NOBODY);
+            polled.poll(EchoListener.NONE);
             Thread.yield();
         }
     }
@@ -227,7 +236,15 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     private void onLost(final long correlationId)
     {
         stampsNs.remove(correlationId);
-        listener.onLost();
+        if (isReplyEcho)
+        {
+            listener.onLost();
+        }
+        else
+        {
+            // The cluster may have applied the command. It has then come back already, or will come back later.
+            listener.onAllInDoubt();
+        }
     }
 
     @Override

@@ -52,6 +52,9 @@ public final class LoadGenerator
     private long measureToNs;
     private long sent;
     private long ended;
+    private long lastStampNs;
+    /** The commands up to this stamp count as ended, even if they come back later. */
+    private long givenUpToNs;
     private long receivedInTime;
     private long expected;
     private long allocatedBefore;
@@ -109,6 +112,8 @@ public final class LoadGenerator
     {
         idle.reset();
         startNs = clock.nanoTime();
+        lastStampNs = startNs - 1;
+        givenUpToNs = lastStampNs;
         long nowNs = startNs;
         boolean isWanted = true;
         while (isWanted && nowNs - startNs < warmupNs)
@@ -174,6 +179,7 @@ public final class LoadGenerator
             return false;
         }
         sent++;
+        lastStampNs = dueNs;
         if (isMeasured(dueNs))
         {
             expected++;
@@ -273,7 +279,7 @@ public final class LoadGenerator
                 // An earlier run with the same client has given up on this command.
                 return;
             }
-            ended++;
+            ended += stampNs - givenUpToNs > 0 ? 1 : 0;
             final long nowNs = clock.nanoTime();
             if (isMeasured(nowNs))
             {
@@ -291,6 +297,13 @@ public final class LoadGenerator
         public void onLost()
         {
             ended++;
+        }
+
+        @Override
+        public void onAllInDoubt()
+        {
+            ended = sent;
+            givenUpToNs = lastStampNs;
         }
     }
 }

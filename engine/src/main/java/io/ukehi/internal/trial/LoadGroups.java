@@ -6,10 +6,14 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
-/** Sends commands to the groups of a cluster in turn, so that each gets the same share. */
-public final class LoadGroups implements EchoClient
+/**
+ * Sends commands to the groups of a cluster in turn, so that each gets the same share. It passes on only the indexes of
+ * the first group, because those of different logs cannot be compared.
+ */
+public final class LoadGroups implements EchoClient, EchoListener
 {
     private final EchoClient[] groups;
+    private EchoListener listener;
     private int next;
 
     private LoadGroups(final List<? extends EchoClient> clients)
@@ -35,14 +39,33 @@ public final class LoadGroups implements EchoClient
     }
 
     @Override
-    public int poll(final EchoListener listener)
+    public int poll(final EchoListener echoListener)
     {
+        listener = echoListener;
         int work = 0;
-        for (final EchoClient group : groups)
+        for (int i = 0; i < groups.length; i++)
         {
-            work += group.poll(listener);
+            work += groups[i].poll(0 == i ? listener : this);
         }
         return work;
+    }
+
+    @Override
+    public void onEcho(final long stampNs)
+    {
+        listener.onEcho(stampNs);
+    }
+
+    @Override
+    public void onLost()
+    {
+        listener.onLost();
+    }
+
+    @Override
+    public void onAllInDoubt()
+    {
+        listener.onAllInDoubt();
     }
 
     /** The lowest id of the groups' leaders, so -1 while any group has none. */

@@ -100,7 +100,7 @@ final class LoadMonitor implements LoadObserver
         {
             final int step = (int)Math.min((dueNs - fromNs) / stepNs, STEPS - 1);
             highestNs[step] = Math.max(highestNs[step], latencyNs);
-            firstIndex = Math.min(firstIndex, index);
+            firstIndex = 0 == index ? firstIndex : Math.min(firstIndex, index);
             lastIndex = Math.max(lastIndex, index);
         }
     }

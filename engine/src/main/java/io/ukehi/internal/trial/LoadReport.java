@@ -57,7 +57,7 @@ record LoadReport(
      * @param highestNs      for each step, the highest latency of the commands that were due in it; 0 if none has one.
      * @param longestPauseNs longest time in which a client got no answer from any group.
      * @param leaderChanges  that a client saw.
-     * @param firstIndex     in the log, of the measured commands; 0 for reads and other systems.
+     * @param firstIndex     in the first group's log, of the measured commands; 0 for reads and other systems.
      * @param lastIndex      of them.
      */
     record Timeline(

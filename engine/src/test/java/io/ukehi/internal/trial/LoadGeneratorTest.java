@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NoOpIdleStrategy;
@@ -29,9 +30,14 @@ class LoadGeneratorTest
 
     private LoadGenerator generator(final int seconds)
     {
-        monitor = new LoadMonitor(system, seconds, new PrintStream(lines, true, StandardCharsets.UTF_8),
+        return generator(system, seconds);
+    }
+
+    private LoadGenerator generator(final EchoClient client, final int seconds)
+    {
+        monitor = new LoadMonitor(client, seconds, new PrintStream(lines, true, StandardCharsets.UTF_8),
             Runnable::run, () -> elapsedNs >= stopNs);
-        return new LoadGenerator(system, 64, NoOpIdleStrategy.INSTANCE, monitor, () -> START_NS + elapsedNs);
+        return new LoadGenerator(client, 64, NoOpIdleStrategy.INSTANCE, monitor, () -> START_NS + elapsedNs);
     }
 
     @Test
@@ -90,6 +96,19 @@ class LoadGeneratorTest
     }
 
     @Test
+    void shouldTimeCommandsInDoubtButNotReplaceThemTwice()
+    {
+        system.outage(1_500 * MS, 1_600 * MS);
+        system.isDoubting = true;
+
+        final LoadResult result = generator(2).closedLoop(10, SECOND, 2 * SECOND);
+
+        assertEquals(0, result.unanswered());
+        assertEquals(100_000, result.micros(100), 2_000);
+        assertEquals(10, system.mostUnderWay);
+    }
+
+    @Test
     void shouldGiveTheResultUntilThenWhenStopped()
     {
         stopNs = 3 * SECOND;
@@ -114,6 +133,26 @@ class LoadGeneratorTest
         assertEquals(1, result.unanswered());
     }
 
+    @Test
+    void shouldNotAddRunsThatFollowedEachOtherWhenGroupsHaveLogsOfDifferentLengths()
+    {
+        final SimulatedSystem longer = new SimulatedSystem();
+        longer.index = 1_000_000;
+        final List<LoadReport> reports = new ArrayList<>();
+        for (final String run : List.of("first", "second"))
+        {
+            // No real time passes, so their clocks say that they ran together.
+            final LoadResult result = generator(LoadGroups.of(List.of(system, longer)), 100)
+                .openLoop(10, 0, 100 * SECOND);
+            reports.add(new LoadReport(new LoadReport.Work("ukehi", "a", "puts", 64), List.of(run), 0, 10,
+                result.perSecond(), 0, result.histogram(), monitor.timeline(result.durationNs())));
+        }
+
+        assertEquals(2, LoadReport.merge(reports).size());
+        assertEquals(501, reports.getLast().timeline().firstIndex());
+        assertEquals(1_000, reports.getLast().timeline().lastIndex());
+    }
+
     /** Each poll takes 100 us. During an outage it takes and answers nothing, and after it has another leader. */
     private final class SimulatedSystem implements EchoClient
     {
@@ -125,7 +164,9 @@ class LoadGeneratorTest
         private long downNs = Long.MAX_VALUE;
         private long upNs = Long.MAX_VALUE;
         private boolean isLosing;
+        private boolean isDoubting;
         private int mostUnderWay;
+        private long index;
 
         void outage(final long fromNs, final long toNs)
         {
@@ -136,22 +177,29 @@ class LoadGeneratorTest
         @Override
         public boolean offer(final DirectBuffer buffer, final int offset, final int length)
         {
+            if (leaderId() < 0)
+            {
+                return false;
+            }
             mostUnderWay = Math.max(mostUnderWay, underWay.size() + 1);
-            return leaderId() > 0 &&
-                underWay.add(new Command(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), elapsedNs + MS));
+            return underWay.add(new Command(buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN), elapsedNs + MS));
         }
 
         @Override
         public int poll(final EchoListener listener)
         {
             elapsedNs += MS / 10;
+            if (isDoubting && leaderId() < 0)
+            {
+                listener.onAllInDoubt();
+            }
             while (isLosing && leaderId() < 0 && null != underWay.poll())
             {
                 listener.onLost();
             }
             while (leaderId() > 0 && !underWay.isEmpty() && underWay.peek().answerNs() <= elapsedNs)
             {
-                listener.onEcho(underWay.poll().stampNs());
+                listener.onEcho(underWay.poll().stampNs(), ++index);
             }
             return 1;
         }
