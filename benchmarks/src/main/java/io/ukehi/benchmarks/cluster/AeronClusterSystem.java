@@ -25,6 +25,8 @@ import java.io.File;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SleepingIdleStrategy;
@@ -54,12 +56,6 @@ final class AeronClusterSystem implements EchoSystem
     private final List<String> hosts;
     private final ThreadingMode threading;
 
-    /** On this machine. */
-    AeronClusterSystem()
-    {
-        this(List.of(), ThreadingMode.SHARED);
-    }
-
     /** @param threading of the members' media drivers. */
     AeronClusterSystem(final List<String> hosts, final ThreadingMode threading)
     {
@@ -86,17 +82,9 @@ final class AeronClusterSystem implements EchoSystem
     /** Aeron Cluster counts from 0. */
     private String members(final ClusterSettings settings)
     {
-        final StringBuilder members = new StringBuilder();
-        for (int id = 1; id <= settings.nodes(); id++)
-        {
-            members.append(id - 1);
-            for (final int which : new int[]{INGRESS_PORT, CONSENSUS_PORT, LOG_PORT, CATCHUP_PORT, ARCHIVE_PORT})
-            {
-                members.append(',').append(endpoint(settings, id, which));
-            }
-            members.append('|');
-        }
-        return members.toString();
+        return settings.join("", id -> (id - 1) + "," +
+            IntStream.of(INGRESS_PORT, CONSENSUS_PORT, LOG_PORT, CATCHUP_PORT, ARCHIVE_PORT)
+            .mapToObj(which -> endpoint(settings, id, which)).collect(Collectors.joining(",")) + "|");
     }
 
     private static int stream(final int memberId, final int which)
@@ -199,11 +187,6 @@ final class AeronClusterSystem implements EchoSystem
     public EchoClient connect(final ClusterSettings settings)
     {
         final Drivers.Connection connection = new Drivers.Connection(settings, 0, false);
-        final StringBuilder endpoints = new StringBuilder();
-        for (int id = 1; id <= settings.nodes(); id++)
-        {
-            endpoints.append(id > 1 ? "," : "").append(id - 1).append('=').append(endpoint(settings, id, INGRESS_PORT));
-        }
         final AeronCluster.Context context = new AeronCluster.Context().idleStrategy(settings.newIdleStrategy());
         if (settings.isIpcClient())
         {
@@ -211,7 +194,8 @@ final class AeronClusterSystem implements EchoSystem
         }
         else
         {
-            context.ingressChannel("aeron:udp?term-length=8m").ingressEndpoints(endpoints.toString())
+            context.ingressChannel("aeron:udp?term-length=8m")
+                .ingressEndpoints(settings.join(",", id -> (id - 1) + "=" + endpoint(settings, id, INGRESS_PORT)))
                 .egressChannel("aeron:udp?term-length=8m|endpoint=" + host(0) + ":0");
         }
         return new Client(connection, context);

@@ -5,9 +5,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ServiceBridge;
-import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.client.Member;
 import io.ukehi.internal.trial.EchoClient;
 import io.ukehi.internal.trial.EchoListener;
 import io.ukehi.node.UkehiNode;
@@ -24,7 +22,6 @@ final class BridgedSystem implements EchoSystem
     static final String GATEWAY = "ukehi-gateway";
 
     private static final int INGRESS_PORT = 2;
-    private static final int FRAGMENT_LIMIT = 256;
 
     private final UkehiSystem ukehi;
 
@@ -63,7 +60,7 @@ final class BridgedSystem implements EchoSystem
         final String endpoint = "localhost:" + settings.port(1, INGRESS_PORT);
         final ClusterGateway gateway = ClusterGateway.launch(
             new ConsensusModule.Context().ingressChannel("aeron:udp?term-length=8m|endpoint=" + endpoint),
-            clientContext(settings));
+            UkehiSystem.clientContext(settings));
         try
         {
             return new Client(settings, gateway, new AeronClusterSystem.Client(
@@ -77,11 +74,6 @@ final class BridgedSystem implements EchoSystem
             gateway.close();
             throw ex;
         }
-    }
-
-    private static ClientContext clientContext(final ClusterSettings settings)
-    {
-        return new ClientContext().endpoints(UkehiSystem.endpoints(settings)).fragmentLimit(FRAGMENT_LIMIT);
     }
 
     private record Client(ClusterSettings settings, ClusterGateway gateway, EchoClient client) implements EchoClient
@@ -108,7 +100,7 @@ final class BridgedSystem implements EchoSystem
         @Override
         public int leaderId()
         {
-            try (UkehiClient asking = UkehiClient.connect(clientContext(settings)))
+            try (UkehiClient asking = UkehiClient.connect(UkehiSystem.clientContext(settings)))
             {
                 return asking.leaderId();
             }

@@ -1,17 +1,22 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.Stage;
+import io.ukehi.internal.trial.ForceProbe;
 import io.ukehi.internal.trial.LoadGenerator;
 import io.ukehi.internal.trial.LoadObserver;
 import io.ukehi.internal.trial.LoadResult;
 import io.ukehi.log.Durability;
 import io.ukehi.node.LaunchException;
 import io.ukehi.node.NodeContext;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,9 +41,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     private static final String LOGS_NAME = "ukehi-bench";
 
     @Option(names = "--systems", split = ",", defaultValue = "aeron-echo,ukehi,aeron-cluster",
-        description = "Which: aeron-echo, ukehi, ukehi-driver-thread, ukehi-two-threads, ukehi-one-thread, " +
-            "ukehi-read-index, ukehi-read-lease, ukehi-read-follower, ukehi-beside-tap, " +
-            "ukehi-tap, ukehi-push, aeron-cluster, sofa-jraft, ratis, ratis-client.")
+        completionCandidates = Systems.class, description = "Which: ${COMPLETION-CANDIDATES}.")
     private List<String> systems;
 
     @Option(names = "--nodes", defaultValue = "3", description = "Members of each cluster, 1 to 5.")
@@ -132,7 +135,8 @@ public final class ClusterBenchmark implements Callable<Integer>
     private CommandSpec spec;
 
     private final ResultTable table = new ResultTable();
-    private final StageTable stageTable = new StageTable(table);
+    /** Of all rounds, by scenario and system. */
+    private final Map<Scenario, Map<String, StageTimes>> stageSums = new HashMap<>();
 
     /** Ends the process with the command's exit code. */
     public static void main(final String[] args)
@@ -193,11 +197,13 @@ public final class ClusterBenchmark implements Callable<Integer>
         table.print(System.out);
         if (isWithStages)
         {
-            stageTable.print(System.out);
+            printStages();
         }
         if (durabilities.stream().anyMatch(durability -> Durability.ASYNC != durability))
         {
-            ForceFloor.run(logDirectories().get(0), System.out);
+            final Histogram forces = ForceProbe.timesNs(Files.createDirectories(logDirectories().getFirst()), 4096);
+            System.out.printf("%na bare force of 4 KiB on this disk: p50 %.1f us, p99 %.1f us (%d of them)%n",
+                forces.getValueAtPercentile(50) / 1e3, forces.getValueAtPercentile(99) / 1e3, forces.getTotalCount());
         }
         if (null != output)
         {
@@ -205,6 +211,15 @@ public final class ClusterBenchmark implements Callable<Integer>
             new Pictures(table, output).draw();
         }
         return !isCheck || new Check(table).run(System.out) ? 0 : 1;
+    }
+
+    private void printStages()
+    {
+        System.out.printf("%nStages of one command in %d. A row is the time from the stage before, the first one " +
+            "from%nwhen the command was due. Means add up to that of the whole; percentiles need not.%n",
+            Stage.marks().every());
+        table.results().forEach((scenario, ofSystems) -> ofSystems.forEach((system, runs) -> stageSums.get(scenario)
+            .get(system).print(System.out, scenario.title() + ": " + system, ResultFiles.sum(runs))));
     }
 
     private void prepareCheck()
@@ -327,7 +342,8 @@ public final class ClusterBenchmark implements Callable<Integer>
                 table.add(scenario, system.title(), result);
                 if (isWithStages)
                 {
-                    stageTable.add(scenario, system.title(), stages);
+                    stageSums.computeIfAbsent(scenario, ignore -> new HashMap<>())
+                        .merge(system.title(), stages, StageTimes::add);
                 }
             }
         }
@@ -352,24 +368,12 @@ public final class ClusterBenchmark implements Callable<Integer>
         final List<Scenario> scenarios = new ArrayList<>();
         for (final int length : lengths)
         {
-            for (final int window : outstanding)
-            {
-                add(scenarios, new Scenario(settings.layout(), settings.durability(), length, window, 0));
-            }
-            for (final long rate : rates)
-            {
-                add(scenarios, new Scenario(settings.layout(), settings.durability(), length, 0, rate));
-            }
+            outstanding.stream().filter(count -> count > 0).forEach(count ->
+                scenarios.add(new Scenario(settings.layout(), settings.durability(), length, count, 0)));
+            rates.stream().filter(rate -> rate > 0).forEach(rate ->
+                scenarios.add(new Scenario(settings.layout(), settings.durability(), length, 0, rate)));
         }
         return scenarios;
-    }
-
-    private static void add(final List<Scenario> scenarios, final Scenario scenario)
-    {
-        if (scenario.outstanding() + scenario.perSecond() > 0)
-        {
-            scenarios.add(scenario);
-        }
     }
 
     private LoadResult measure(

@@ -4,9 +4,10 @@ import io.ukehi.log.Durability;
 import io.ukehi.node.NodeContext;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -46,12 +47,6 @@ record ClusterSettings(
 
     private static final int PORTS_OF_MEMBER = 10;
 
-    ClusterSettings with(final Layout newLayout, final Durability newDurability)
-    {
-        return new ClusterSettings(nodes, newLayout, newDurability, idle, isIpcClient, directories,
-            aeronDirectory, basePort, electionTimeoutMs);
-    }
-
     /** One of ten ports of a member, or of the client, which is number 0. */
     int port(final int memberId, final int which)
     {
@@ -74,10 +69,10 @@ record ClusterSettings(
         return idleOr(NodeContext.Idle.YIELD).newStrategy();
     }
 
-    /** A member of Ukehi chooses its own way to wait, unless the user has chosen one. */
-    NodeContext newNodeContext()
+    /** Joins a text for each member, by its id. */
+    String join(final String separator, final IntFunction<String> textOfMember)
     {
-        return null == idle ? new NodeContext() : new NodeContext().idleStrategyName(idle);
+        return IntStream.rangeClosed(1, nodes).mapToObj(textOfMember).collect(Collectors.joining(separator));
     }
 
     /** What the user has chosen for all, or a system's own choice. */
@@ -89,19 +84,10 @@ record ClusterSettings(
     /** For another process, which {@link #parse}s them. */
     List<String> toArguments()
     {
-        final List<String> arguments = new ArrayList<>();
-        for (final Object value : new Object[]{
-            nodes, layout, durability, idle, isIpcClient, joined(directories), aeronDirectory, basePort,
-            electionTimeoutMs})
-        {
-            arguments.add(String.valueOf(value));
-        }
-        return arguments;
-    }
-
-    private static String joined(final List<Path> paths)
-    {
-        return paths.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        final String joined = directories.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        return Stream.<Object>of(
+            nodes, layout, durability, idle, isIpcClient, joined, aeronDirectory, basePort, electionTimeoutMs)
+            .map(String::valueOf).toList();
     }
 
     static ClusterSettings parse(final List<String> arguments)

@@ -16,7 +16,9 @@ import org.agrona.concurrent.BackoffIdleStrategy;
  */
 final class Drivers
 {
-    private static final String DEFAULTS = "ukehi.bench.defaults";
+    /** The property that leaves Aeron's lengths and Ukehi's snapshots at their defaults. */
+    static final String DEFAULTS = "ukehi.bench.defaults";
+
     private static final String UDP_MTU = "aeron.mtu.length";
     private static final String[][] PROPERTIES = {
         {UDP_MTU, "8k"},

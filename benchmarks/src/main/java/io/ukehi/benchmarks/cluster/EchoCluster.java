@@ -22,7 +22,6 @@ import org.agrona.concurrent.IdleStrategy;
 final class EchoCluster implements EchoClient
 {
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final EchoListener NOBODY = stampNs -> {};
 
     private final EchoSystem system;
     private final ClusterSettings settings;
@@ -76,7 +75,7 @@ final class EchoCluster implements EchoClient
                     cluster.members.add(system.launchMember(settings, id));
                 }
             }
-            if (system.isMembersThread())
+            if (Threading.MEMBERS_THREAD == system.threading())
             {
                 cluster.startMembersThread();
             }
@@ -139,7 +138,7 @@ final class EchoCluster implements EchoClient
         final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT_NS;
         while (client.leaderId() < 0)
         {
-            poll(NOBODY);
+            poll(EchoListener.NONE);
             Thread.yield();
             if (System.nanoTime() - deadlineNs > 0)
             {
@@ -217,9 +216,7 @@ final class EchoCluster implements EchoClient
     /** SIGKILL to the process of a member. */
     void kill(final int memberId) throws InterruptedException
     {
-        final Process process = processes.get(memberId - 1);
-        process.destroyForcibly();
-        process.waitFor();
+        processes.get(memberId - 1).destroyForcibly().waitFor();
     }
 
     @Override
@@ -233,15 +230,7 @@ final class EchoCluster implements EchoClient
         CloseHelper.quietCloseAll(members);
         for (final Process process : processes)
         {
-            process.destroyForcibly();
-            try
-            {
-                process.waitFor();
-            }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-            }
+            process.destroyForcibly().onExit().join();
         }
         CloseHelper.quietClose(driver);
         for (int id = 0; id <= settings.nodes(); id++)

@@ -36,16 +36,16 @@ interface EchoSystem
         return false;
     }
 
-    /** Whether its members, those in this process, are run by one thread; else by the client's if they have none. */
-    default boolean isMembersThread()
+    /** Who runs its members, where they are in this process. */
+    default Threading threading()
     {
-        return false;
+        return Threading.NODE_THREAD;
     }
 
     /** Whether the client's thread runs everything, the driver too, if there is one for all. */
     default boolean isOneThread()
     {
-        return false;
+        return Threading.ONE_THREAD == threading();
     }
 
     /**

@@ -1,12 +1,20 @@
 package io.ukehi.benchmarks.cluster;
 
+import static io.ukehi.benchmarks.cluster.ResultTable.median;
+
 import io.ukehi.internal.trial.EchoStateMachine;
 import java.io.PrintStream;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.IntSummaryStatistics;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * How long nothing is committed after the leader's process gets SIGKILL: from the kill to the first echo of a command
@@ -37,6 +45,14 @@ final class Failover
     /** As the service has told it; -1 while its answer is awaited. */
     private long appliedCount;
 
+    private record Kill(double startMs, double gapMs, int accepted, int lost, long applied)
+    {
+        int answered()
+        {
+            return accepted - lost;
+        }
+    }
+
     /** What is known of all kills so far. */
     FailoverFiles files()
     {
@@ -47,50 +63,23 @@ final class Failover
     void run(final EchoSystem system, final ClusterSettings settings, final int kills, final PrintStream out)
         throws Exception
     {
-        final double[] gapsMs = new double[kills];
-        final double[] startsMs = new double[kills];
-        final int[] accepted = new int[kills];
-        final int[] lost = new int[kills];
-        final long[] applied = new long[kills];
-        for (int i = 0; i < kills; i++)
+        final List<Kill> all = new ArrayList<>();
+        while (all.size() < kills)
         {
-            final long startNs = System.nanoTime();
-            try (EchoCluster cluster = EchoCluster.launch(system, settings, true))
-            {
-                newestStampNs = System.nanoTime();
-                awaitEchoOf(cluster, newestStampNs);
-                startsMs[i] = (System.nanoTime() - startNs) / 1e6;
-                final long appliedBefore = askForCount(cluster);
-                echoCount = 0;
-                acceptedCount = 0;
-                unanswered.clear();
-                load(cluster, LOAD_NS);
-                cluster.kill(cluster.leaderId());
-                final long killedNs = System.nanoTime();
-                awaitEchoOf(cluster, killedNs);
-                final long gapNs = System.nanoTime() - killedNs;
-                gapsMs[i] = gapNs / 1e6;
-                load(cluster, SHOWN_NS - gapNs);
-                files.add(system.title(), new Acknowledgements(echoesNs, echoCount, killedNs, gapNs));
-                drain(cluster);
-                accepted[i] = acceptedCount;
-                lost[i] = unanswered.size();
-                applied[i] = askForCount(cluster) - appliedBefore;
-                out.printf("%-20s kill %d: %d accepted, %d answered, %s applied, no commit for %.0f ms%n",
-                    system.title(), i + 1, accepted[i], accepted[i] - lost[i], countText(applied[i]), gapsMs[i]);
-            }
+            final Kill kill = kill(system, settings);
+            all.add(kill);
+            out.printf("%-20s kill %d: %d accepted, %d answered, %s applied, no commit for %.0f ms%n", system.title(),
+                all.size(), kill.accepted, kill.answered(), countText(kill.applied), kill.gapMs);
         }
-        Arrays.sort(gapsMs);
-        Arrays.sort(startsMs);
-        Arrays.sort(accepted);
-        Arrays.sort(lost);
-        Arrays.sort(applied);
+        final DoubleSummaryStatistics gapsMs = all.stream().mapToDouble(Kill::gapMs).summaryStatistics();
+        final IntSummaryStatistics lost = all.stream().mapToInt(Kill::lost).summaryStatistics();
         out.printf("%-20s %2d kills: no commit for %.0f ms (median), %.0f to %.0f ms; " +
-            "%d commands accepted (median), %d never answered (median), %d to %d; %s applied (median); " +
-            "%d processes to first commit %.0f ms (median)%n",
-            system.title(), kills, gapsMs[kills / 2], gapsMs[0], gapsMs[kills - 1],
-            accepted[kills / 2], lost[kills / 2], lost[0], lost[kills - 1], countText(applied[kills / 2]),
-            settings.nodes(), startsMs[kills / 2]);
+            "%.0f commands accepted (median), %.0f answered (median), %.0f never answered (median), %d to %d; " +
+            "%s applied (median); %d processes to first commit %.0f ms (median)%n",
+            system.title(), kills, median(all, Kill::gapMs), gapsMs.getMin(), gapsMs.getMax(),
+            median(all, Kill::accepted), median(all, Kill::answered),
+            median(all, Kill::lost), lost.getMin(), lost.getMax(),
+            countText(Math.round(median(all, Kill::applied))), settings.nodes(), median(all, Kill::startMs));
     }
 
     private static String countText(final long count)
@@ -98,84 +87,86 @@ final class Failover
         return 0 == count ? "unknown how many" : Long.toString(count);
     }
 
+    private Kill kill(final EchoSystem system, final ClusterSettings settings) throws Exception
+    {
+        final long startNs = System.nanoTime();
+        try (EchoCluster cluster = EchoCluster.launch(system, settings, true))
+        {
+            loadUntilEchoOf(cluster, System.nanoTime());
+            final double startMs = (System.nanoTime() - startNs) / 1e6;
+            final long appliedBefore = askForCount(cluster);
+            echoCount = 0;
+            acceptedCount = 0;
+            unanswered.clear();
+            poll(cluster, this::sendCommand, after(LOAD_NS));
+            cluster.kill(cluster.leaderId());
+            final long killedNs = System.nanoTime();
+            loadUntilEchoOf(cluster, killedNs);
+            final long gapNs = System.nanoTime() - killedNs;
+            poll(cluster, this::sendCommand, after(SHOWN_NS - gapNs));
+            files.add(system.title(), new Acknowledgements(echoesNs, echoCount, killedNs, gapNs));
+            final BooleanSupplier isLate = after(DRAIN_NS);
+            poll(cluster, ignore -> LIMIT_NS, () -> unanswered.isEmpty() || isLate.getAsBoolean());
+            final int lost = unanswered.size();
+            return new Kill(startMs, gapNs / 1e6, acceptedCount, lost, askForCount(cluster) - appliedBefore);
+        }
+    }
+
+    private void loadUntilEchoOf(final EchoCluster cluster, final long stampNs)
+    {
+        newestStampNs = stampNs - 1;
+        poll(cluster, this::sendCommand, () -> newestStampNs - stampNs >= 0);
+    }
+
     /** The commands that the service has applied; 0 if it does not count, and so sends the question back. */
     private long askForCount(final EchoCluster cluster)
     {
-        final long deadlineNs = System.nanoTime() + LIMIT_NS;
-        long askNs = System.nanoTime();
-        message.putLong(0, EchoStateMachine.COUNT_STAMP, ByteOrder.LITTLE_ENDIAN);
         appliedCount = -1;
-        while (appliedCount < 0)
-        {
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new IllegalStateException("nothing is committed any more");
-            }
-            if (System.nanoTime() - askNs >= 0 && cluster.offer(message, 0, LENGTH))
-            {
-                askNs = System.nanoTime() + DRAIN_NS;
-            }
-            cluster.poll(this::onEcho);
-            Thread.yield();
-        }
+        poll(cluster, to -> offer(to, EchoStateMachine.COUNT_STAMP) ? DRAIN_NS : 0, () -> appliedCount >= 0);
         return appliedCount;
     }
 
-    private void load(final EchoCluster cluster, final long durationNs)
+    /** @param sender sends something, and returns the nanoseconds until its next turn. */
+    private void poll(final EchoCluster cluster, final ToLongFunction<EchoCluster> sender, final BooleanSupplier isDone)
     {
-        final long endNs = System.nanoTime() + durationNs;
+        final BooleanSupplier isLate = after(LIMIT_NS);
         long dueNs = System.nanoTime();
-        while (System.nanoTime() - endNs < 0)
+        while (!isDone.getAsBoolean())
         {
-            dueNs = step(cluster, dueNs);
-        }
-    }
-
-    private void drain(final EchoCluster cluster)
-    {
-        final long endNs = System.nanoTime() + DRAIN_NS;
-        while (!unanswered.isEmpty() && System.nanoTime() - endNs < 0)
-        {
-            cluster.poll(this::onEcho);
-            Thread.yield();
-        }
-    }
-
-    private void awaitEchoOf(final EchoCluster cluster, final long stampNs)
-    {
-        final long deadlineNs = System.nanoTime() + LIMIT_NS;
-        long dueNs = System.nanoTime();
-        newestStampNs = stampNs - 1;
-        while (newestStampNs - stampNs < 0)
-        {
-            dueNs = step(cluster, dueNs);
-            if (System.nanoTime() - deadlineNs > 0)
+            if (isLate.getAsBoolean())
             {
                 throw new IllegalStateException("nothing is committed any more");
             }
+            YieldingIdleStrategy.INSTANCE.idle(cluster.poll(this::onEcho));
+            final long nowNs = System.nanoTime();
+            if (nowNs - dueNs >= 0)
+            {
+                dueNs = nowNs + sender.applyAsLong(cluster);
+            }
         }
     }
 
-    /** Polls, and sends if it is time. When the next command is due. */
-    private long step(final EchoCluster cluster, final long dueNs)
+    private static BooleanSupplier after(final long durationNs)
     {
-        final int work = cluster.poll(this::onEcho);
-        final long nowNs = System.nanoTime();
-        if (nowNs - dueNs < 0)
-        {
-            if (0 == work)
-            {
-                Thread.yield();
-            }
-            return dueNs;
-        }
-        message.putLong(0, nowNs, ByteOrder.LITTLE_ENDIAN);
-        if (cluster.offer(message, 0, LENGTH))
+        final long endNs = System.nanoTime() + durationNs;
+        return () -> System.nanoTime() - endNs >= 0;
+    }
+
+    private long sendCommand(final EchoCluster cluster)
+    {
+        final long stampNs = System.nanoTime();
+        if (offer(cluster, stampNs))
         {
             acceptedCount++;
-            unanswered.add(nowNs);
+            unanswered.add(stampNs);
         }
-        return nowNs + INTERVAL_NS;
+        return INTERVAL_NS;
+    }
+
+    private boolean offer(final EchoCluster cluster, final long stampNs)
+    {
+        message.putLong(0, stampNs, ByteOrder.LITTLE_ENDIAN);
+        return cluster.offer(message, 0, LENGTH);
     }
 
     private void onEcho(final long stampNs)

@@ -19,10 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,7 +32,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class GroupScaling
 {
-    private static final int LOG_LENGTH_OF_SNAPSHOT = 64 * 1024 * 1024;
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final Pattern NAME = Pattern.compile("ukehi-node-([0-9]+)(?:-group-([0-9]+))?(-[a-z]+)?.*");
     private static final String LOAD_NAME = "load-";
@@ -103,17 +100,9 @@ final class GroupScaling
         private NodeContext context(final int memberId, final int groupId)
         {
             final int place = (groupId + 1) * APART;
-            return settings.newNodeContext()
+            return UkehiSystem.commonContext(settings, "groups-" + groupCount, memberId)
                 .groups(groupCount)
-                .memberId(memberId)
-                .members(IntStream.rangeClosed(1, settings.nodes()).mapToObj(id ->
-                    id + "=localhost:" + settings.port(id, 0) + ":" + settings.port(id, 1))
-                    .collect(Collectors.joining(",")))
-                .dataDirectoryName(settings.directoryOf("groups-" + groupCount, memberId).toString())
-                .durability(settings.durability())
                 .useAgentInvoker(isInvoked())
-                .snapshotEntries(0)
-                .snapshotLength(LOG_LENGTH_OF_SNAPSHOT)
                 .commandListener((correlationId, outcome, index, token, reply, offset, replyLength) ->
                     committed.lazySet(place, committed.get(place) + (CommandOutcome.COMMITTED == outcome ? 1 : 0)))
                 .stateMachine(new EchoStateMachine(false, steps));
@@ -268,23 +257,17 @@ final class GroupScaling
             settings.nodes(), settings.durability(), length, outstanding, steps);
         out.printf("%6s %11s %6s %8s %10s %8s %8s %8s %8s%n",
             "groups", "commands/s", "ratio", "leader", "followers", "log", "driver", "load", "rest");
-        final double first = median(results.values().iterator().next(), Result::perSecond);
+        final double first = ResultTable.median(results.values().iterator().next(), Result::perSecond);
         results.forEach((groupCount, list) ->
         {
-            final double rate = median(list, Result::perSecond);
+            final double rate = ResultTable.median(list, Result::perSecond);
             out.printf("%6d %11.0f %6.2f", groupCount, rate, rate / first);
             for (final Part part : Part.values())
             {
                 out.printf(Part.FOLLOWERS == part ? " %10.0f" : " %8.0f",
-                    median(list, result -> result.nsPerCommand().getOrDefault(part, 0.0)));
+                    ResultTable.median(list, result -> result.nsPerCommand().getOrDefault(part, 0.0)));
             }
             out.println();
         });
-    }
-
-    private static double median(final List<Result> list, final ToDoubleFunction<Result> value)
-    {
-        final double[] sorted = list.stream().mapToDouble(value).sorted().toArray();
-        return sorted[sorted.length / 2];
     }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder;
@@ -98,8 +97,8 @@ final class Pictures
             {
                 systems.keySet().forEach(system -> points.computeIfAbsent(system, ignore -> new ArrayList<>()).add(
                     new double[]{
-                        isAgainstAsked ? scenario.perSecond() : median(scenario, system, LoadResult::perSecond),
-                        median(scenario, system, run -> run.micros(99))}));
+                        isAgainstAsked ? scenario.perSecond() : table.median(scenario, system, LoadResult::perSecond),
+                        table.median(scenario, system, run -> run.micros(99))}));
             }
         });
         final XYChart chart = chart(title + ": " + group.title(), "commands a second");
@@ -111,11 +110,6 @@ final class Pictures
                 ofSystem.stream().map(point -> point[0]).toList(), ofSystem.stream().map(point -> point[1]).toList());
         });
         save(chart, name + "-" + ResultFiles.name(group).replace("-0-outstanding", ""));
-    }
-
-    private double median(final Scenario scenario, final String system, final ToDoubleFunction<LoadResult> figure)
-    {
-        return table.median(scenario, system, figure);
     }
 
     private static XYChart chart(final String title, final String xTitle)

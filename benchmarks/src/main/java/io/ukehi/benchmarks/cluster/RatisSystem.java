@@ -1,10 +1,8 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.trial.EchoClient;
-import io.ukehi.internal.trial.EchoListener;
 import io.ukehi.log.Durability;
 import java.io.IOException;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -51,7 +48,7 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisSystem implements EchoSystem
 {
     private static final int PORT = 8;
-    private static final int LIMIT = 16 * 1024;
+    private static final int LIMIT = CallbackClient.LIMIT;
     /** Held here, since loggers that nobody holds are forgotten, and their levels with them. */
     private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
@@ -180,41 +177,16 @@ final class RatisSystem implements EchoSystem
         }
     }
 
-    /** What both clients have in common: commands end on threads of Ratis. */
-    private abstract static class Client implements EchoClient
+    /** What both clients have in common. */
+    private abstract static class Client extends CallbackClient
     {
-        private final EchoQueue queue = new EchoQueue(LIMIT);
-
         abstract CompletableFuture<RaftClientReply> send(Message command);
 
         @Override
-        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        void send(final byte[] command, final long stampNs)
         {
-            if (leaderId() < 0 || !queue.begin())
-            {
-                return false;
-            }
-            final byte[] command = new byte[length];
-            buffer.getBytes(offset, command);
-            final long stampNs = buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
-            send(Message.valueOf(UnsafeByteOperations.unsafeWrap(command))).whenComplete((reply, failure) ->
-            {
-                if (null != reply && reply.isSuccess())
-                {
-                    queue.onEcho(stampNs);
-                }
-                else
-                {
-                    queue.onLost();
-                }
-            });
-            return true;
-        }
-
-        @Override
-        public int poll(final EchoListener listener)
-        {
-            return queue.poll(listener);
+            send(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+                .whenComplete((reply, failure) -> onEnd(stampNs, null != reply && reply.isSuccess()));
         }
     }
 
@@ -266,12 +238,6 @@ final class RatisSystem implements EchoSystem
             {
                 return false;
             }
-        }
-
-        @Override
-        public void close()
-        {
-            leader = null;
         }
     }
 

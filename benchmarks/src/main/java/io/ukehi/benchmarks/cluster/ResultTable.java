@@ -28,14 +28,14 @@ final class ResultTable
     /** The median over the rounds; NaN where there is no result. */
     double median(final Scenario scenario, final String system, final ToDoubleFunction<LoadResult> figure)
     {
-        final List<LoadResult> runs = results.getOrDefault(scenario, Map.of()).getOrDefault(system, List.of());
+        return median(results.getOrDefault(scenario, Map.of()).getOrDefault(system, List.of()), figure);
+    }
+
+    /** NaN of an empty list. */
+    static <T> double median(final List<T> runs, final ToDoubleFunction<T> figure)
+    {
         final double[] values = runs.stream().mapToDouble(figure).sorted().toArray();
-        final int middle = values.length / 2;
-        if (0 == values.length)
-        {
-            return Double.NaN;
-        }
-        return 1 == (values.length & 1) ? values[middle] : (values[middle - 1] + values[middle]) / 2;
+        return 0 == values.length ? Double.NaN : (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
     }
 
     void print(final PrintStream out)

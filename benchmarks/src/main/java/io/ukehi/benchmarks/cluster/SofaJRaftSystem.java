@@ -1,6 +1,5 @@
 package io.ukehi.benchmarks.cluster;
 
-import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
@@ -12,16 +11,13 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.ukehi.internal.trial.EchoClient;
-import io.ukehi.internal.trial.EchoListener;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.DirectBuffer;
 
 /**
  * SOFAJRaft, with its RocksDB log, synced or not. The client hands tasks to the leader in its own process, which spares
@@ -31,7 +27,6 @@ final class SofaJRaftSystem implements EchoSystem
 {
     private static final int PORT = 7;
     private static final String GROUP = "bench";
-    private static final int LIMIT = 16 * 1024;
     private static final int ELECTION_TIMEOUT_MS = 1000;
 
     private final List<Node> nodes = new ArrayList<>();
@@ -107,23 +102,6 @@ final class SofaJRaftSystem implements EchoSystem
         return new Client();
     }
 
-    /** Ends with its command, with what it carried. */
-    private record Echo(EchoQueue queue, long stampNs) implements Closure
-    {
-        @Override
-        public void run(final Status status)
-        {
-            if (status.isOk())
-            {
-                queue.onEcho(stampNs);
-            }
-            else
-            {
-                queue.onLost();
-            }
-        }
-    }
-
     private static final class EchoFsm extends StateMachineAdapter
     {
         @Override
@@ -140,29 +118,14 @@ final class SofaJRaftSystem implements EchoSystem
         }
     }
 
-    private final class Client implements EchoClient
+    private final class Client extends CallbackClient
     {
-        private final EchoQueue queue = new EchoQueue(LIMIT);
         private Node leader;
 
         @Override
-        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        void send(final byte[] command, final long stampNs)
         {
-            if (leaderId() < 0 || !queue.begin())
-            {
-                return false;
-            }
-            final byte[] command = new byte[length];
-            buffer.getBytes(offset, command);
-            leader.apply(new Task(
-                ByteBuffer.wrap(command), new Echo(queue, buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN))));
-            return true;
-        }
-
-        @Override
-        public int poll(final EchoListener listener)
-        {
-            return queue.poll(listener);
+            leader.apply(new Task(ByteBuffer.wrap(command), status -> onEnd(stampNs, status.isOk())));
         }
 
         @Override
@@ -173,11 +136,6 @@ final class SofaJRaftSystem implements EchoSystem
                 leader = nodes.stream().filter(node -> node.isLeader(false)).findAny().orElse(null);
             }
             return null == leader ? -1 : 1;
-        }
-
-        @Override
-        public void close()
-        {
         }
     }
 }

@@ -2,54 +2,51 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.StageMarks;
+import io.ukehi.internal.trial.LoadGenerator;
 import io.ukehi.internal.trial.LoadObserver;
+import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Where the time of commands went: of each whose stages were marked, the time from the stage before, from when it was
- * due to when its echo was there. The load generator's thread. Allocates nothing after construction.
+ * Where the time of commands went. For each command whose stages were marked, it takes the time from one stage to the
+ * next, from when the command was due until its echo came. Runs on the load generator's thread, and allocates nothing
+ * while it measures.
  */
 final class StageTimes implements LoadObserver
 {
-    /** The last part, which no stage ends: from when the reply was sent to when the client had it. */
-    static final String REPLY = "reply";
-
-    private static final long LONGEST_NS = TimeUnit.SECONDS.toNanos(120);
     private static final Stage[] STAGES = Stage.values();
-    private static final int PARTS = STAGES.length + 1;
+    /** The rows after those of the stages: from the last stage to the client, and all parts together. */
+    private static final int REPLY = STAGES.length;
+    private static final int WHOLE = REPLY + 1;
 
     private final int acks;
     private final StageMarks marks = Stage.marks();
     private final long[] timesNs = new long[STAGES.length];
-    private final Histogram[] parts = new Histogram[PARTS];
-    private final long[] sumsNs = new long[PARTS];
-    private final Histogram whole = new Histogram(LONGEST_NS, 3);
-    private long wholeSumNs;
+    private final Histogram[] rows = new Histogram[WHOLE + 1];
+    /** A histogram rounds its values, so its means would not add up. */
+    private final long[] sumsNs = new long[rows.length];
+    /** Commands of which a mark was missing, because the ring had gone on. They are in no figure. */
     private long incomplete;
+    /** Commands that passed the stages in another order: a new leader, or an entry sent twice. In no figure either. */
     private long disordered;
 
     /** @param members of the cluster, the leader included. A node has been started. */
     StageTimes(final int members)
     {
         acks = members / 2;
-        for (int i = 0; i < PARTS; i++)
-        {
-            parts[i] = new Histogram(LONGEST_NS, 3);
-        }
+        Arrays.setAll(rows, row -> new Histogram(LoadGenerator.LONGEST_NS, 3));
     }
 
     @Override
     public void onBegin(final long fromNs, final boolean isWarmUp)
     {
-        for (int i = 0; i < PARTS; i++)
+        for (final Histogram row : rows)
         {
-            parts[i].reset();
-            sumsNs[i] = 0;
+            row.reset();
         }
-        whole.reset();
-        wholeSumNs = 0;
+        Arrays.fill(sumsNs, 0);
         incomplete = 0;
         disordered = 0;
     }
@@ -71,7 +68,7 @@ final class StageTimes implements LoadObserver
         }
         else
         {
-            record(dueNs, nowNs);
+            recordParts(dueNs, nowNs);
         }
     }
 
@@ -89,10 +86,10 @@ final class StageTimes implements LoadObserver
                 beforeNs = timeNs;
             }
         }
-        return nowNs - beforeNs >= 0 && nowNs - dueNs <= LONGEST_NS;
+        return nowNs - beforeNs >= 0 && nowNs - dueNs <= LoadGenerator.LONGEST_NS;
     }
 
-    private void record(final long dueNs, final long nowNs)
+    private void recordParts(final long dueNs, final long nowNs)
     {
         long beforeNs = dueNs;
         for (int i = 0; i < timesNs.length; i++)
@@ -103,74 +100,66 @@ final class StageTimes implements LoadObserver
                 beforeNs = timesNs[i];
             }
         }
-        record(PARTS - 1, nowNs - beforeNs);
-        whole.recordValue(nowNs - dueNs);
-        wholeSumNs += nowNs - dueNs;
+        record(REPLY, nowNs - beforeNs);
+        record(WHOLE, nowNs - dueNs);
     }
 
-    private void record(final int part, final long partNs)
+    private void record(final int row, final long timeNs)
     {
-        parts[part].recordValue(partNs);
-        sumsNs[part] += partNs;
+        rows[row].recordValue(timeNs);
+        sumsNs[row] += timeNs;
     }
 
-    /** Adds what another run found. */
-    void add(final StageTimes other)
+    /** Adds what another run found. Returns this. */
+    StageTimes add(final StageTimes other)
     {
-        for (int i = 0; i < PARTS; i++)
+        for (int row = 0; row < rows.length; row++)
         {
-            parts[i].add(other.parts[i]);
-            sumsNs[i] += other.sumsNs[i];
+            rows[row].add(other.rows[row]);
+            sumsNs[row] += other.sumsNs[row];
         }
-        whole.add(other.whole);
-        wholeSumNs += other.wholeSumNs;
         incomplete += other.incomplete;
         disordered += other.disordered;
+        return this;
     }
 
-    int partCount()
+    /** @param all latencies of all commands, also of those without marks. */
+    void print(final PrintStream out, final String title, final Histogram all)
     {
-        return PARTS;
+        out.printf("%n%s (%d commands; %d incomplete, %d out of order)%n",
+            title, rows[WHOLE].getTotalCount(), incomplete, disordered);
+        out.printf("  %-24s %10s %10s %10s %10s %7s%n", "", "p50 us", "p99 us", "p99.9 us", "mean us", "share");
+        final double[] sum = new double[4];
+        for (int row = 0; row < WHOLE; row++)
+        {
+            // A member that is alone lacks some stages.
+            if (rows[row].getTotalCount() > 0)
+            {
+                final double[] figures = figuresNs(rows[row], meanNs(row));
+                print(out, REPLY == row ? "reply" : STAGES[row].name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    figures);
+                Arrays.setAll(sum, i -> sum[i] + figures[i]);
+            }
+        }
+        print(out, "sum of the rows", sum);
+        print(out, "whole, of the same", figuresNs(rows[WHOLE], meanNs(WHOLE)));
+        print(out, "whole, of all commands", figuresNs(all, all.getMean()));
     }
 
-    String name(final int part)
+    private double meanNs(final int row)
     {
-        return part == PARTS - 1 ? REPLY : STAGES[part].name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        return (double)sumsNs[row] / Math.max(1, rows[WHOLE].getTotalCount());
     }
 
-    /** Times of a part in nanoseconds; none where the cluster does not have it, being one member alone. */
-    Histogram part(final int part)
+    private static double[] figuresNs(final Histogram times, final double meanNs)
     {
-        return parts[part];
+        return new double[]{
+            times.getValueAtPercentile(50), times.getValueAtPercentile(99), times.getValueAtPercentile(99.9), meanNs};
     }
 
-    /** The mean of a part in nanoseconds, not rounded as a histogram's is, so that the means add up. */
-    double meanNs(final int part)
+    private void print(final PrintStream out, final String name, final double[] figuresNs)
     {
-        return (double)sumsNs[part] / Math.max(1, whole.getTotalCount());
-    }
-
-    /** Latencies of the same commands in nanoseconds. */
-    Histogram whole()
-    {
-        return whole;
-    }
-
-    /** Their mean, not rounded either. */
-    double wholeMeanNs()
-    {
-        return (double)wholeSumNs / Math.max(1, whole.getTotalCount());
-    }
-
-    /** Commands of which a mark was missing, since the ring had gone on: they are in none of the figures. */
-    long incompleteCount()
-    {
-        return incomplete;
-    }
-
-    /** Commands that passed a stage before the one before it: a new leader, or an entry sent twice. In no figure. */
-    long disorderedCount()
-    {
-        return disordered;
+        out.printf("  %-24s %10.1f %10.1f %10.1f %10.1f %6.1f%%%n", name, figuresNs[0] / 1e3, figuresNs[1] / 1e3,
+            figuresNs[2] / 1e3, figuresNs[3] / 1e3, 100 * figuresNs[3] / meanNs(WHOLE));
     }
 }

@@ -1,49 +1,47 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.aeron.driver.ThreadingMode;
 import io.ukehi.codecs.client.Consistency;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
-/** The systems that can be put under load, by name. */
-final class Systems
+/** The systems that can be put under load, by name. An instance lists the names for the help. */
+final class Systems implements Iterable<String>
 {
     /** What others are set against. */
     static final String REFERENCE = "aeron-cluster";
 
-    private static final Map<String, Supplier<EchoSystem>> BY_NAME = new LinkedHashMap<>();
+    private static final Map<String, Function<String, EchoSystem>> BY_NAME = new LinkedHashMap<>();
 
     static
     {
-        BY_NAME.put("aeron-echo", RawAeronSystem::new);
-        BY_NAME.put("ukehi", () -> new UkehiSystem("ukehi", Threading.NODE_THREAD));
-        BY_NAME.put(UkehiSystem.SECURE, () -> new UkehiSystem(UkehiSystem.SECURE, Threading.NODE_THREAD));
-        BY_NAME.put("ukehi-driver-thread",
-            () -> new UkehiSystem("ukehi-driver-thread", Threading.DRIVER_THREAD));
-        BY_NAME.put("ukehi-two-threads",
-            () -> new UkehiSystem("ukehi-two-threads", Threading.MEMBERS_THREAD));
-        BY_NAME.put("ukehi-one-thread",
-            () -> new UkehiSystem("ukehi-one-thread", Threading.ONE_THREAD));
-        BY_NAME.put("ukehi-read-index",
-            () -> new UkehiSystem("ukehi-read-index", Threading.NODE_THREAD, Consistency.LINEARIZABLE));
-        BY_NAME.put("ukehi-read-lease",
-            () -> new UkehiSystem("ukehi-read-lease", Threading.NODE_THREAD, Consistency.LEASE));
-        BY_NAME.put("ukehi-read-follower",
-            () -> new UkehiSystem("ukehi-read-follower", Threading.NODE_THREAD, Consistency.FOLLOWER));
-        BY_NAME.put("ukehi-beside-tap", () -> new UkehiSystem("ukehi-beside-tap", UkehiSystem.Tap.BESIDE));
-        BY_NAME.put("ukehi-tap", () -> new UkehiSystem("ukehi-tap", UkehiSystem.Tap.ECHO));
-        BY_NAME.put("ukehi-push", () -> new UkehiSystem("ukehi-push", UkehiSystem.Tap.PUSH));
-        BY_NAME.put(BridgedSystem.DIRECT, () -> new BridgedSystem(BridgedSystem.DIRECT));
-        BY_NAME.put(BridgedSystem.GATEWAY, () -> new BridgedSystem(BridgedSystem.GATEWAY));
-        BY_NAME.put(REFERENCE, AeronClusterSystem::new);
-        BY_NAME.put("sofa-jraft", SofaJRaftSystem::new);
-        BY_NAME.put("ratis", () -> new RatisSystem("ratis", true));
-        BY_NAME.put("ratis-client", () -> new RatisSystem("ratis-client", false));
+        BY_NAME.put("aeron-echo", name -> new RawAeronSystem());
+        BY_NAME.put("ukehi", name -> new UkehiSystem(name, Threading.NODE_THREAD));
+        BY_NAME.put(UkehiSystem.SECURE, name -> new UkehiSystem(name, Threading.NODE_THREAD));
+        BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));
+        BY_NAME.put("ukehi-two-threads", name -> new UkehiSystem(name, Threading.MEMBERS_THREAD));
+        BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));
+        BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Consistency.LINEARIZABLE));
+        BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Consistency.LEASE));
+        BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Consistency.FOLLOWER));
+        BY_NAME.put("ukehi-beside-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.BESIDE));
+        BY_NAME.put("ukehi-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.ECHO));
+        BY_NAME.put("ukehi-push", name -> new UkehiSystem(name, UkehiSystem.Tap.PUSH));
+        BY_NAME.put(BridgedSystem.DIRECT, BridgedSystem::new);
+        BY_NAME.put(BridgedSystem.GATEWAY, BridgedSystem::new);
+        BY_NAME.put(REFERENCE, name -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED));
+        BY_NAME.put("sofa-jraft", name -> new SofaJRaftSystem());
+        BY_NAME.put("ratis", name -> new RatisSystem(name, true));
+        BY_NAME.put("ratis-client", name -> new RatisSystem(name, false));
     }
 
-    private Systems()
+    @Override
+    public Iterator<String> iterator()
     {
+        return names().iterator();
     }
 
     static List<String> names()
@@ -53,11 +51,11 @@ final class Systems
 
     static EchoSystem named(final String name)
     {
-        final Supplier<EchoSystem> system = BY_NAME.get(name);
+        final Function<String, EchoSystem> system = BY_NAME.get(name);
         if (null == system)
         {
             throw new IllegalArgumentException("there is no system " + name + "; there are " + names());
         }
-        return system.get();
+        return system.apply(name);
     }
 }

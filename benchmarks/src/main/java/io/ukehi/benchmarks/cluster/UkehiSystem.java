@@ -27,24 +27,22 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Ukehi, as an application embeds it. */
-final class UkehiSystem implements EchoSystem
+/**
+ * Ukehi, as an application embeds it.
+ *
+ * @param reads what the client's reads must see; null if it sends commands.
+ */
+record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap) implements EchoSystem
 {
     /** The title of the system whose members and client have certificates. */
     static final String SECURE = "ukehi-secure";
 
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
-    private static final int FRAGMENT_LIMIT = 256;
 
     /** Bytes of log from one snapshot to the next: a segment's. */
     private static final int SNAPSHOT_INTERVAL_LENGTH = 64 * 1024 * 1024;
     private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-
-    private final String title;
-    private final Threading threading;
-    private final Consistency reads;
-    private final Tap tap;
 
     /** What the client hears beside or instead of replies. */
     enum Tap
@@ -71,24 +69,9 @@ final class UkehiSystem implements EchoSystem
         this(title, Threading.NODE_THREAD, null, tap);
     }
 
-    /** @param reads what the client reads must see, instead of commands that it sends; null for commands. */
-    UkehiSystem(final String title, final Threading threading, final Consistency reads)
+    UkehiSystem(final String title, final Consistency reads)
     {
-        this(title, threading, reads, Tap.NONE);
-    }
-
-    private UkehiSystem(final String title, final Threading threading, final Consistency reads, final Tap tap)
-    {
-        this.title = title;
-        this.threading = threading;
-        this.reads = reads;
-        this.tap = tap;
-    }
-
-    @Override
-    public String title()
-    {
-        return title;
+        this(title, Threading.NODE_THREAD, reads, Tap.NONE);
     }
 
     @Override
@@ -97,41 +80,38 @@ final class UkehiSystem implements EchoSystem
         return null == reads;
     }
 
-    @Override
-    public boolean isMembersThread()
+    /** What all members of Ukehi have in common. Each chooses its own way to wait, unless the user has chosen one. */
+    static NodeContext commonContext(final ClusterSettings settings, final String title, final int memberId)
     {
-        return Threading.MEMBERS_THREAD == threading;
-    }
-
-    @Override
-    public boolean isOneThread()
-    {
-        return Threading.ONE_THREAD == threading;
-    }
-
-    /** The settings of a member, with the echo as its state machine. */
-    NodeContext memberContext(final ClusterSettings settings, final int memberId)
-    {
-        final NodeContext context = settings.newNodeContext()
+        final NodeContext context = new NodeContext()
             .memberId(memberId)
-            .members(members(settings))
+            .members(settings.join(",", id ->
+                id + "=localhost:" + settings.port(id, PEER_PORT) + ":" + settings.port(id, CLIENT_PORT)))
             .dataDirectoryName(settings.directoryOf(title, memberId).toString())
-            .durability(settings.durability())
-            .driverMode(driverMode(settings))
-            .aeronDirectoryName(settings.driverDirectory(memberId))
-            .readLease(Consistency.LEASE == reads)
-            .useAgentInvoker(threading.isInvoked())
-            .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
-            .snapshotEntries(0)
-            .snapshotLength(SNAPSHOT_INTERVAL_LENGTH)
-            .stateMachine(new EchoStateMachine(Tap.PUSH == tap));
+            .durability(settings.durability());
+        if (!Boolean.getBoolean(Drivers.DEFAULTS))
+        {
+            context.snapshotEntries(0).snapshotLength(SNAPSHOT_INTERVAL_LENGTH);
+        }
         if (settings.electionTimeoutMs() > 0)
         {
             final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
             context.electionTimeoutMinNs(timeoutNs).electionTimeoutMaxNs(2 * timeoutNs)
                 .heartbeatIntervalNs(timeoutNs / 3);
         }
-        return context;
+        return null == settings.idle() ? context : context.idleStrategyName(settings.idle());
+    }
+
+    /** The settings of a member, with the echo as its state machine. */
+    NodeContext memberContext(final ClusterSettings settings, final int memberId)
+    {
+        return commonContext(settings, title, memberId)
+            .driverMode(driverMode(settings))
+            .aeronDirectoryName(settings.driverDirectory(memberId))
+            .readLease(Consistency.LEASE == reads)
+            .useAgentInvoker(threading.isInvoked())
+            .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
+            .stateMachine(new EchoStateMachine(Tap.PUSH == tap));
     }
 
     @Override
@@ -183,30 +163,14 @@ final class UkehiSystem implements EchoSystem
         {
             return DriverMode.EXTERNAL;
         }
-        return Threading.DRIVER_THREAD == threading ?
-            DriverMode.EMBEDDED : DriverMode.INVOKER;
+        return Threading.DRIVER_THREAD == threading ? DriverMode.EMBEDDED : DriverMode.INVOKER;
     }
 
-    private static String members(final ClusterSettings settings)
+    /** What all clients of Ukehi have in common. */
+    static ClientContext clientContext(final ClusterSettings settings)
     {
-        final StringBuilder members = new StringBuilder();
-        for (int id = 1; id <= settings.nodes(); id++)
-        {
-            members.append(id > 1 ? "," : "").append(id).append("=localhost:")
-                .append(settings.port(id, PEER_PORT)).append(':').append(settings.port(id, CLIENT_PORT));
-        }
-        return members.toString();
-    }
-
-    static String endpoints(final ClusterSettings settings)
-    {
-        final StringBuilder endpoints = new StringBuilder();
-        for (int id = 1; id <= settings.nodes(); id++)
-        {
-            endpoints.append(id > 1 ? "," : "").append(id).append('=')
-                .append(settings.isIpcClient() ? "ipc" : "localhost:" + settings.port(id, CLIENT_PORT));
-        }
-        return endpoints.toString();
+        return new ClientContext().fragmentLimit(LoadClient.FRAGMENT_LIMIT).endpoints(settings.join(",", id ->
+            id + "=" + (settings.isIpcClient() ? "ipc" : "localhost:" + settings.port(id, CLIENT_PORT))));
     }
 
     @Override
@@ -245,10 +209,10 @@ final class UkehiSystem implements EchoSystem
     /** @param connection to the driver of all, or null if the client has its own. */
     private ClientContext context(final ClusterSettings settings, final Drivers.Connection connection)
     {
-        final ClientContext context = new ClientContext().endpoints(endpoints(settings)).fragmentLimit(FRAGMENT_LIMIT)
-            .securityDirectoryName(certificate(settings, "client", Role.WRITE));
+        final ClientContext context =
+            clientContext(settings).securityDirectoryName(certificate(settings, "client", Role.WRITE));
         return null == connection ?
-            context.embeddedDriver(true).useDriverInvoker(Threading.DRIVER_THREAD != threading) :
+            LoadClient.configure(context).useDriverInvoker(Threading.DRIVER_THREAD != threading) :
             context.aeron(connection.aeron());
     }
 

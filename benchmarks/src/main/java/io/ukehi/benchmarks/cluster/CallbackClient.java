@@ -1,0 +1,73 @@
+package io.ukehi.benchmarks.cluster;
+
+import io.ukehi.internal.trial.EchoClient;
+import io.ukehi.internal.trial.EchoListener;
+import java.nio.ByteOrder;
+import org.agrona.BufferUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+/** The client of a system that answers on threads of its own. It brings the answers to the load generator's thread. */
+abstract class CallbackClient implements EchoClient
+{
+    /** Most commands under way. The ring has room for all their ends. */
+    static final int LIMIT = 16 * 1024;
+
+    private static final int ECHO = 1;
+    private static final int LOST = 2;
+    private static final int READ_LIMIT = 256;
+    private static final int CAPACITY = 4 * 1024 * 1024;
+
+    private final ManyToOneRingBuffer ends = new ManyToOneRingBuffer(
+        new UnsafeBuffer(BufferUtil.allocateDirectAligned(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH, 64)));
+    private int underWay;
+
+    /** Hands a command to the system, and has {@link #onEnd} called once for it. */
+    abstract void send(byte[] command, long stampNs);
+
+    @Override
+    public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (leaderId() < 0 || underWay >= LIMIT)
+        {
+            return false;
+        }
+        underWay++;
+        final byte[] command = new byte[length];
+        buffer.getBytes(offset, command);
+        send(command, buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN));
+        return true;
+    }
+
+    /** Any thread. */
+    void onEnd(final long stampNs, final boolean isCommitted)
+    {
+        final int index = ends.tryClaim(isCommitted ? ECHO : LOST, Long.BYTES);
+        ends.buffer().putLong(index, stampNs);
+        ends.commit(index);
+    }
+
+    @Override
+    public int poll(final EchoListener listener)
+    {
+        return ends.read((type, buffer, index, length) ->
+        {
+            underWay--;
+            if (ECHO == type)
+            {
+                listener.onEcho(buffer.getLong(index));
+            }
+            else
+            {
+                listener.onLost();
+            }
+        }, READ_LIMIT);
+    }
+
+    @Override
+    public void close()
+    {
+    }
+}
