@@ -7,9 +7,10 @@ outstanding=${1:-1}
 endpoints=$(clients 1 2 3)
 
 # What bench gives its members and its client: see Drivers and UkehiSystem in the benchmarks.
-alike=(UKEHI_DURABILITY=ASYNC UKEHI_SNAPSHOT_ENTRIES=0 UKEHI_SNAPSHOT_LENGTH=64m "UKEHI_JAVA_OPTS=-Xms1024m -Xmx1024m
+alike=(UKEHI_DURABILITY=ASYNC UKEHI_SNAPSHOT_ENTRIES=0 UKEHI_SNAPSHOT_LENGTH=64m UKEHI_HTTP_ENDPOINT=off)
+flags="-Xms1024m -Xmx1024m
     -Daeron.mtu.length=8k -Daeron.ipc.mtu.length=8k -Daeron.socket.so_sndbuf=2m -Daeron.socket.so_rcvbuf=2m
-    -Daeron.rcv.initial.window.length=2m -Daeron.term.buffer.sparse.file=false -Daeron.pre.touch.mapped.memory=true")
+    -Daeron.rcv.initial.window.length=2m -Daeron.term.buffer.sparse.file=false -Daeron.pre.touch.mapped.memory=true"
 
 by_bench()
 {
@@ -23,11 +24,12 @@ by_load()
     rm -rf 1 2 3
     for id in 1 2 3; do
         env "${alike[@]}" UKEHI_MEMBER_ID=$id UKEHI_MEMBERS="$(members 1 2 3)" UKEHI_DATA_DIR=$id \
-            "$tree/ukehi" node --echo >> $id.log 2>&1 &
+            UKEHI_JAVA_OPTS=$flags "$tree/ukehi" node --echo >> $id.log 2>&1 &
         pids[$id]=$!
     done
-    env "${alike[@]}" "$tree/ukehi" load -e "$endpoints" --timeout 30 --outstanding "$outstanding" \
-        --warm-up 20 --duration 5 --save load > load.log || { bad "$(cat load.log)"; exit; }
+    UKEHI_JAVA_OPTS="$flags -XX:+AlwaysPreTouch" "$tree/ukehi" load -e "$endpoints" --timeout 30 \
+        --outstanding "$outstanding" --warm-up 20 --duration 5 --save load > load.log ||
+        { bad "$(cat load.log)"; exit; }
     stop_all
     echo "$(figure p50Ns load.json) $(figure perSecond load.json)" | awk '{ print $1 / 1000, int($2) }' >> load.txt
 }
