@@ -53,7 +53,4 @@ for round in $(seq "${ROUNDS:-3}"); do
     of_ukehi
     of_etcd
 done
-for file in ukehi-1.txt etcd-1.txt ukehi-1000.txt etcd-1000.txt; do
-    read -r rate p50 p99 <<< "$(for column in 1 2 3; do cut -d ' ' -f $column $file | median; done | xargs)"
-    good "${file%.txt} under way: $rate puts/s, p50 $p50 us, p99 $p99 us; rounds: $(paste -sd ';' $file)"
-done
+medians puts {ukehi,etcd}-1.txt {ukehi,etcd}-1000.txt

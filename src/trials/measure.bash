@@ -19,6 +19,7 @@ name_hosts()
     { cat /etc/hosts; for id in 1 2 3; do echo "10.77.0.$id host$id"; done; } > hosts
     mount --bind hosts /etc/hosts
     export UKEHI_CLIENT_ENDPOINTS=1=host1:9101,2=host2:9101,3=host3:9101
+    host_members=1=host1:9001:9101,2=host2:9001:9101,3=host3:9001:9101
 }
 
 # Runs a command on a host, in the background: on ID COMMAND...
@@ -34,7 +35,7 @@ start_ukehi()
     rm -rf 1 2 3
     for id in 1 2 3; do
         on "$id" env UKEHI_MEMBER_ID=$id UKEHI_DATA_DIR=$id ${PKI:+UKEHI_SECURITY_DIR=$PKI/host$id} \
-            UKEHI_MEMBERS=1=host1:9001:9101,2=host2:9001:9101,3=host3:9001:9101 "$tree/ukehi" node "$@"
+            UKEHI_MEMBERS="$host_members" "$tree/ukehi" node "$@"
     done
     UKEHI_CLIENT_CLUSTER_ID=$([ "${1:-}" = --echo ] && echo -7 || echo 1) await_leader "$UKEHI_CLIENT_ENDPOINTS"
 }
@@ -45,5 +46,14 @@ stop_all() { for id in "${!pids[@]}"; do stop "$id"; done; }
 figure() { sed -E "s/.*\"$1\":([0-9.]+).*/\1/" "$2"; }
 
 median() { sort -g | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'; }
+
+# Prints the medians of files with a line for each round, which has a rate, p50 and p99: medians UNIT FILE...
+medians()
+{
+    for file in "${@:2}"; do
+        read -r rate p50 p99 <<< "$(for column in 1 2 3; do cut -d ' ' -f $column "$file" | median; done | xargs)"
+        good "${file%.txt} under way: $rate $1/s, p50 $p50 us, p99 $p99 us; rounds: $(paste -sd ';' "$file")"
+    done
+}
 
 keep() { [ -z "${KEEP:-}" ] || cp ./*.json ./*.svg "$KEEP"; }

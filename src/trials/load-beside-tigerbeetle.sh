@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Transfers between 10,000 random accounts, in the tutorial's ledger and in TigerBeetle. Each has three members on three
+# hosts, and has its log on disk before it answers. Needs root, 16 GiB of memory, and in TIGERBEETLE the absolute path
+# of a release build. ROUNDS=3
+#   CACHE=2GiB  TigerBeetle advises a host's memory less 4 GiB, and at least 6 GiB for a host
+. "$(dirname "$0")/measure.bash"
+[ -x "${TIGERBEETLE:-}" ] || { bad "needs the absolute path of TigerBeetle's binary in TIGERBEETLE"; exit; }
+hosts "$0"
+name_hosts
+"$TIGERBEETLE" version
+
+accounts=10000
+# The most transfers in one request of TigerBeetle.
+batch=8189
+replicas=10.77.0.1:3000,10.77.0.2:3000,10.77.0.3:3000
+
+# The tutorial's commands, and the option that embedding.md advises for Linux.
+classes="classes:$jar:$tree/engine/target/lib/*"
+"$jdk/bin/javac" -cp "$classes" -d classes "$tree"/engine/src/test/java/io/ukehi/example/Ledger{,Node}.java \
+    "$trials/LedgerLoad.java" || { bad "the ledger does not compile"; exit; }
+program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
+    --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -cp "$classes")
+
+# Both write lines of: transfers a second, p50 and p99 in microseconds.
+of_ukehi()
+{
+    for id in 1 2 3; do on "$id" "${program[@]}" io.ukehi.example.LedgerNode $id "$host_members"; done
+    await_leader "$UKEHI_CLIENT_ENDPOINTS"
+    timeout 60 "${program[@]}" LedgerLoad $accounts $batch 1 > figures.txt 2> transfers.log ||
+        { bad "$(cat transfers.log)"; exit; }
+    while read -r outstanding figures; do echo "$figures" >> "ukehi-$outstanding.txt"; done < figures.txt
+    stop_all
+    rm -rf ledger-data-?
+}
+
+# Each load needs new replicas, because it uses the same ids: of_tigerbeetle UNDER-WAY TOTAL
+of_tigerbeetle()
+{
+    for id in 1 2 3; do
+        "$TIGERBEETLE" format --cluster=0 --replica=$((id - 1)) --replica-count=3 $id.tigerbeetle 2> format.log ||
+            { bad "$(cat format.log)"; exit; }
+        # The first write to a block costs more. A replica that has run for a while has written all of its log.
+        dd if=$id.tigerbeetle of=$id.tigerbeetle bs=4M iflag=direct oflag=direct conv=notrunc,fsync status=none
+        rm -f $id.log
+        on "$id" "$TIGERBEETLE" start --addresses=$replicas --cache-grid="${CACHE:-2GiB}" $id.tigerbeetle
+    done
+    for id in 1 2 3; do await 60 grep -qs 'listening on' $id.log || { bad "$(tail $id.log)"; exit; }; done
+    # Rising ids are its best case, and the ledger keeps no earlier balances either. After the measurement the
+    # benchmark reads each transfer back. It rounds latencies down to whole milliseconds.
+    timeout 180 "$TIGERBEETLE" benchmark --addresses=$replicas --account-count=$accounts --transfer-batch-count="$1" \
+        --transfer-count="$2" --id-order=sequential --no-history --query-count=0 --validate > transfers.log 2>&1 &&
+        grep -q "^validated $2 transfers" transfers.log || { bad "$(tail transfers.log ./?.log)"; exit; }
+    awk '/^load accepted/ { rate = $4 } $3 == "p50" { p50 = $5 } $3 == "p99" { p99 = $5 }
+        END { print rate, p50 * 1000, p99 * 1000 }' transfers.log >> "tigerbeetle-$1.txt"
+    stop_all
+    rm ./?.tigerbeetle
+}
+
+for round in $(seq "${ROUNDS:-3}"); do
+    of_ukehi
+    of_tigerbeetle $batch $((200 * batch))
+    of_tigerbeetle 1 2000
+done
+medians transfers {ukehi,tigerbeetle}-1.txt {ukehi,tigerbeetle}-$batch.txt
