@@ -88,7 +88,12 @@ public final class SettingList implements Iterable<Setting<?>>
             property, fallback, kind + bounds, reader, printer, value -> value >= least && value <= most));
     }
 
-    private static long parseNumber(final String text)
+    /**
+     * Reads a number as all settings do.
+     *
+     * @throws IllegalArgumentException if the text is none.
+     */
+    public static long parseNumber(final String text)
     {
         return text.matches("[+-]?\\d+") ? Long.parseLong(text) :
             SystemUtil.parseSize("", compact(text).replaceFirst("(?<=[kmg])i?b$", ""));

@@ -2,6 +2,7 @@ package io.ukehi.internal.options;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.SettingsFile;
 import io.ukehi.internal.http.HttpAddress;
@@ -66,6 +67,20 @@ public final class LocalMember
         return System.getProperty(property, values.getOrDefault(Settings.environmentName(property), fallback)).strip();
     }
 
+    private long number(final String property, final long fallback)
+    {
+        final String text = get(property, "");
+        try
+        {
+            return text.isEmpty() ? fallback : SettingList.parseNumber(text);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalStateException(
+                "this machine's member has " + property + " = '" + text + "': must be a whole number", ex);
+        }
+    }
+
     /** Lets a client use this member's cluster. Returns false if there is no member here. */
     boolean applyTo(final ClientContext context)
     {
@@ -78,11 +93,11 @@ public final class LocalMember
             .collect(Collectors.joining(",")));
         if (ClientContext.CLUSTER_ID_DEFAULT == context.clusterId())
         {
-            context.clusterId(Long.decode(get("ukehi.cluster.id", "1")));
+            context.clusterId(number("ukehi.cluster.id", 1));
         }
         if (ClientContext.GROUP_ID_DEFAULT == context.groupId())
         {
-            context.groupId(Integer.decode(get("ukehi.group.id", "0")));
+            context.groupId((int)number("ukehi.group.id", 0));
         }
         // While security is switched, some members may be without it, and all take plain clients.
         final String security = get("ukehi.security.dir", "");
@@ -97,7 +112,7 @@ public final class LocalMember
     /** Where a member answers HTTP: at its client port, unless it is this machine's member, whose settings say it. */
     public InetSocketAddress httpAddress(final int memberId, final String host, final int clientPort)
     {
-        final boolean isOwn = get("ukehi.member.id", "").equals(Integer.toString(memberId)) && members.stream()
+        final boolean isOwn = number("ukehi.member.id", 0) == memberId && members.stream()
             .anyMatch(member -> member.id() == memberId && member.clientEndpoint().equals(host + ":" + clientPort));
         final String setting = get("ukehi.http.endpoint", "localhost");
         final InetSocketAddress own =
