@@ -107,15 +107,15 @@ public final class UkehiTool
             }
         });
         addHelpOptions(commandLine);
-        final String version = UkehiTool.class.getPackage().getImplementationVersion();
-        commandLine.getCommandSpec().version("ukehi " + (null == version ? "(not packaged)" : version));
         return commandLine;
     }
 
     /** Gives a command and all below it {@code --help} and {@code --version}. */
     private static void addHelpOptions(final CommandLine command)
     {
-        command.getCommandSpec().mixinStandardHelpOptions(true);
+        final String version = UkehiTool.class.getPackage().getImplementationVersion();
+        command.getCommandSpec().mixinStandardHelpOptions(true)
+            .version("ukehi " + (null == version ? "(not packaged)" : version));
         command.getSubcommands().values().forEach(UkehiTool::addHelpOptions);
     }
 

@@ -33,6 +33,15 @@ class UkehiToolTest
     }
 
     @Test
+    void shouldPrintTheVersionWhenACommandIsAskedForIt()
+    {
+        final String version = run(0, "--version");
+        assertTrue(version.startsWith("ukehi "), version);
+        assertEquals(version, run(0, "put", "--version"));
+        assertEquals(version, run(0, "members", "add", "-V"));
+    }
+
+    @Test
     void shouldKnowEachCommandByItsOwnName()
     {
         final Map<String, CommandLine> commands = UkehiTool.commandLine().getSubcommands();
