@@ -35,7 +35,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
@@ -86,9 +85,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     private final Sleeper sleeper = new Sleeper();
     final EventHistory events = new EventHistory();
     final ErrorLog errors;
-    /** The same numbers as in {@link #drops}, for other threads. */
-    private final AtomicLongArray dropCounts = new AtomicLongArray(DropReason.values().length);
-    final DropCounters drops = new DropCounters(reason -> dropCounts.incrementAndGet(reason.ordinal()));
+    final DropCounters drops = new DropCounters();
     final EmbeddedCommands commands;
     final EmbeddedRequests requests;
     final NodeDriver driver;
@@ -355,7 +352,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         final Map<String, Long> counts = new TreeMap<>();
         for (final DropReason reason : DropReason.values())
         {
-            counts.put(reason.name().toLowerCase(Locale.ROOT), dropCounts.get(reason.ordinal()) +
+            counts.put(reason.name().toLowerCase(Locale.ROOT), drops.get(reason) +
                 (null == security ? 0 : security.dropCount(reason)));
         }
         return counts;

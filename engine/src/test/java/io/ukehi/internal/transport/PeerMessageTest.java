@@ -16,8 +16,6 @@ import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.MessageSeal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,8 +27,7 @@ abstract class PeerMessageTest
     static final int VERSION_OFFSET = 6;
     final Random random = new Random(20261101);
     final PeerMessageSamples.WritingHandler handler = new PeerMessageSamples.WritingHandler();
-    final List<DropReason> heard = new ArrayList<>();
-    final DropCounters drops = new DropCounters(heard::add);
+    final DropCounters drops = new DropCounters();
     final PeerAdapter adapter = new PeerAdapter(CLUSTER_ID, GROUP_ID, TO_ID, MEMBERS, handler, drops);
 
     static int coveredLength(final int template, final byte[] message)
@@ -64,9 +61,7 @@ abstract class PeerMessageTest
         final long before = drops.get(reason);
         final long totalBefore = drops.total();
         final int calls = handler.lines.size();
-        heard.clear();
         adapter.onMessage(new UnsafeBuffer(message), 0, message.length);
-        assertEquals(List.of(reason), heard);
         assertEquals(before + 1, drops.get(reason));
         assertEquals(totalBefore + 1, drops.total());
         assertEquals(calls, handler.lines.size());
