@@ -77,12 +77,6 @@ final class EmbeddedCommands
         return BitUtil.findNextPositivePowerOfTwo(Math.max(wanted, least));
     }
 
-    /** Length of the entry's payload for a command. */
-    static int payloadLength(final int commandLength)
-    {
-        return CommandEntryDecoder.BLOCK_LENGTH + commandLength;
-    }
-
     /** Sets the longest accepted command in bytes, at most that of the constructor. */
     void maxCommandLength(final int length)
     {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.codecs.entry.CommandEntryDecoder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +72,7 @@ class EmbeddedCommandsTest
         assertEquals(1, commands.poll((correlationId, payload, offset, length) ->
         {
             assertEquals(id, correlationId);
-            assertEquals(EmbeddedCommands.payloadLength(5), length);
+            assertEquals(CommandEntryDecoder.BLOCK_LENGTH + 5, length);
             assertEquals(SESSION, payload.getLong(offset, LITTLE_ENDIAN));
             assertEquals(id, payload.getLong(offset + 8, LITTLE_ENDIAN));
             assertEquals("hello", payload.getStringWithoutLengthAscii(offset + 16, 5));

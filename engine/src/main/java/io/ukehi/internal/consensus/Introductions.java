@@ -117,7 +117,6 @@ final class Introductions
         peer.logId = introduction.logId;
         peer.membersIndex = state.membership.index();
         peer.membersDigest = introduction.membersDigest;
-        peer.clientPort = introduction.clientPort;
         peer.stateCapacity = introduction.stateCapacity;
         peer.rulesVersion = introduction.rulesVersion;
         peer.priority = introduction.priority;

@@ -44,7 +44,6 @@ final class Peer
     /** Index of the configuration that was in force here at that time. */
     long membersIndex;
     long membersDigest;
-    int clientPort;
     long stateCapacity = Configuration.NO_STATE_LIMIT;
     int maxCommandLength;
     int rulesVersion;
