@@ -61,6 +61,7 @@ id=$((leader % 3 + 1))
 
 restart
 is_back "its port opened"
+if grep 'no keys' ./?.log; then bad "a start or a restart is reported as an error"; else good "no member warns"; fi
 
 drop -p tcp
 # New files make all ask for new keys.

@@ -3,8 +3,11 @@ package io.ukehi.internal.security;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -153,14 +156,23 @@ final class Agreement
         sealingKey.chain = chain;
     }
 
+    /** Whether the connection has only ended or timed out, as when a process stops. Neither side has refused. */
+    static boolean isBreak(final Exception failure)
+    {
+        final Throwable cause = rootOf(failure);
+        return cause instanceof EOFException || cause instanceof SocketException ||
+            cause instanceof SocketTimeoutException;
+    }
+
+    private static Throwable rootOf(final Throwable failure)
+    {
+        return null == failure.getCause() ? failure : rootOf(failure.getCause());
+    }
+
     /** What has gone wrong, for people. */
     static String reasonOf(final Exception failure)
     {
-        Throwable cause = failure;
-        while (null != cause.getCause())
-        {
-            cause = cause.getCause();
-        }
+        final Throwable cause = rootOf(failure);
         final String text = null == failure.getMessage() ? "it has closed the connection" : failure.getMessage();
         return null == cause.getMessage() || text.contains(cause.getMessage()) ?
             text : text + " (" + cause.getMessage() + ")";

@@ -23,8 +23,8 @@ public final class KeyLink
     private static final long CONNECT_PAUSE_NS = MILLISECONDS.toNanos(100);
     private static final long HANDSHAKE_PAUSE_NS = SECONDS.toNanos(1);
     private static final int CONNECT_TIMEOUT_MS = 2_000;
-    /** A member that only restarts is no reason for a warning. */
-    private static final long PATIENCE_NS = SECONDS.toNanos(10);
+    /** A start or restart is no reason for a warning. The alert for a member that is down waits as long. */
+    private static final long PATIENCE_NS = SECONDS.toNanos(60);
 
     /** Learns why a member gives no keys. Called by the keyring's threads. */
     public interface Listener
@@ -42,7 +42,7 @@ public final class KeyLink
     private volatile Partner partner;
     private volatile long heardNs = System.nanoTime();
     /** Hands the fields below from the driver's thread to the asking one, and back. */
-    private volatile boolean isAsking;
+    volatile boolean isAsking;
     private int agreedRound;
     private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
     private long failingSinceNs;
@@ -83,16 +83,21 @@ public final class KeyLink
             isAsking = true;
             try
             {
-                keyring.workers.execute(() -> ask(address));
+                keyring.workers.execute(() -> ask(address, nowNs));
             }
             catch (final RejectedExecutionException ignore)
             {
                 // The keyring is closed.
             }
         }
+        else
+        {
+            // The member has only been silent for a while.
+            isFailing = false;
+        }
     }
 
-    private void ask(final InetSocketAddress address)
+    private void ask(final InetSocketAddress address, final long askedNs)
     {
         final int round = keyring.round.get();
         long pauseNs = CONNECT_PAUSE_NS;
@@ -112,7 +117,7 @@ public final class KeyLink
         }
         catch (final IOException | GeneralSecurityException | RuntimeException ex)
         {
-            onFailure(address, Agreement.reasonOf(ex), HANDSHAKE_PAUSE_NS == pauseNs);
+            onFailure(address, ex, HANDSHAKE_PAUSE_NS == pauseNs, askedNs);
         }
         finally
         {
@@ -125,17 +130,18 @@ public final class KeyLink
         }
     }
 
-    private void onFailure(final InetSocketAddress address, final String reason, final boolean isConnected)
+    private void onFailure(
+        final InetSocketAddress address, final Exception failure, final boolean isConnected, final long askedNs)
     {
-        final long nowNs = System.nanoTime();
-        failingSinceNs = isFailing ? failingSinceNs : nowNs;
+        failingSinceNs = isFailing ? failingSinceNs : askedNs;
         isFailing = true;
-        if (isPlainAllowed && nowNs - heardNs > SILENCE_NS)
+        if (isPlainAllowed && System.nanoTime() - heardNs > SILENCE_NS)
         {
             partner = null;
         }
+        final String hint = isConnected ? "Its log may say more" : "It may be down, or without security";
         listener.onAsked(address, "no keys from " + address.getHostString() + ":" + address.getPort() + " (TCP): " +
-            reason + (isConnected ? ". Its log may say more" : ". It may be down, or without security"),
-            nowNs - failingSinceNs > (isConnected ? HANDSHAKE_PAUSE_NS : PATIENCE_NS));
+            Agreement.reasonOf(failure) + ". " + hint,
+            isConnected && !Agreement.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS);
     }
 }

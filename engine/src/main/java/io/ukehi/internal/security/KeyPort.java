@@ -167,7 +167,8 @@ public final class KeyPort implements AutoCloseable
         }
         catch (final IOException | GeneralSecurityException ex)
         {
-            if (hasPlace && !server.isClosed())
+            // A process may end at any moment. One that still needs keys reports a break itself.
+            if (hasPlace && !Agreement.isBreak(ex))
             {
                 keyring.warn("no keys for " + socket.getInetAddress().getHostAddress() + ": " + Agreement.reasonOf(ex));
             }

@@ -16,6 +16,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -48,10 +52,13 @@ class AgreementTest
     Path directory;
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> parts = new ArrayList<>();
+    private final BlockingQueue<Boolean> outcomes = new LinkedBlockingQueue<>();
     private Pki pki;
     private Keyring member;
     private Keyring client;
     private KeyPort port;
+    private KeyLink link;
+    private long beganNs;
 
     @BeforeEach
     void open() throws Exception
@@ -60,6 +67,8 @@ class AgreementTest
         member = keyring(pki.issue("host1", Role.MEMBER), 3);
         client = keyring(pki.issue("shop", Role.WRITE), 0);
         port = listen(member);
+        link = new KeyLink(client, false, (address, problem, isLasting) -> outcomes.add(isLasting));
+        beganNs = System.nanoTime();
     }
 
     @AfterEach
@@ -163,6 +172,86 @@ class AgreementTest
         awaitWarning("no keys for 127.0.0.1");
         assertNull(member.partner(1));
         assertNull(client.partner(1));
+    }
+
+    /** As when a command ends, or a member stops, in the middle of an agreement. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldNotWarnWhenAnAskerGoesAway(final boolean isAfterHandshake, final boolean isReset) throws Exception
+    {
+        final Socket connection = connect();
+        connection.setSoLinger(isReset, 0);
+        if (isAfterHandshake)
+        {
+            final SSLSocket socket = (SSLSocket)client.credentials.sockets.createSocket(connection, "host", 1, false);
+            final SSLParameters parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(new String[]{Agreement.PROTOCOL});
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+        }
+        else
+        {
+            connection.getOutputStream().write(22);
+        }
+        // The port takes connections in their order.
+        ask(client);
+        connection.close();
+        member.workers.shutdown();
+        await(() -> 1 == ((ThreadPoolExecutor)member.workers).getActiveCount());
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void shouldCallItLastingOnlyAfterAMinuteWhenAMemberIsDownOrEndsTheConnection() throws Exception
+    {
+        port.close();
+        assertFalse(isLasting(0));
+        assertFalse(isLasting(30));
+        try (ServerSocket ending = new ServerSocket(port.address().getPort(), 1, port.address().getAddress()))
+        {
+            client.workers.submit(() ->
+            {
+                while (true)
+                {
+                    ending.accept().close();
+                }
+            });
+            assertFalse(isLasting(40));
+        }
+        assertTrue(isLasting(61));
+    }
+
+    @Test
+    void shouldForgetFailuresWhenTheMemberAnswersWithItsOldKeys() throws Exception
+    {
+        assertFalse(isLasting(0));
+        assertNotNull(link.partner());
+        port.close();
+        assertFalse(isLasting(10));
+        link.onHeard(at(70));
+        await(() -> !link.isAsking);
+        link.onSend(port.address(), at(70));
+        assertFalse(isLasting(80));
+    }
+
+    @Test
+    void shouldCallItLastingAtOnceWhenAMemberIsRefused() throws Exception
+    {
+        port = listen(keyring(new Pki(directory.resolve("other")).issue("host2", Role.MEMBER), 3));
+        assertTrue(isLasting(0));
+    }
+
+    private long at(final int seconds)
+    {
+        return beganNs + TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /** Lets the client ask the port at a time after the test's beginning. */
+    private boolean isLasting(final int seconds) throws InterruptedException
+    {
+        await(() -> !link.isAsking);
+        link.onSend(port.address(), at(seconds));
+        return outcomes.poll(10, TimeUnit.SECONDS);
     }
 
     @Test
