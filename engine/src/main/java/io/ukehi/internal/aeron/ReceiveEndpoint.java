@@ -43,6 +43,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     /** Null with security off. */
     private final SealedReceives sealed;
     private final SecondLook secondLook = new SecondLook();
+    private final SetupRequests setupRequests = new SetupRequests();
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
     private final UnsafeBuffer run = new UnsafeBuffer(0, 0);
@@ -184,6 +185,15 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         }
     }
 
+    /** Receiver's thread. */
+    @Override
+    public void sendSetupElicitingStatusMessage(
+        final int transportIndex, final InetSocketAddress controlAddress, final int sessionId, final int streamId)
+    {
+        setupRequests.onSent(DriverSockets.keyOf(sessionId, streamId), clock.nanoTime());
+        super.sendSetupElicitingStatusMessage(transportIndex, controlAddress, sessionId, streamId);
+    }
+
     /** The kernel gives as much as {@code net.core.rmem_max} allows. A length that the user has set stays. */
     private int extendBuffer()
     {
@@ -235,6 +245,15 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         {
             sendNakMessage(far.sender, header.sessionId(), header.streamId(), header.termId(),
                 header.termOffset() - gapLength, gapLength);
+        }
+    }
+
+    /** For the frame in {@link #header}. A multicast sender takes requests at another address than its own. */
+    private void askAgainForSetup(final InetSocketAddress from, final int transportIndex)
+    {
+        if (!isMulticast(transportIndex) && setupRequests.takeRepetition(streamOf(header), clock.nanoTime()))
+        {
+            sendSetupElicitingStatusMessage(transportIndex, from, header.sessionId(), header.streamId());
         }
     }
 
@@ -305,11 +324,15 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
                         sockets.onStream(header.streamId());
                     }
                     findGap(0 == header.frameLength() ? 0 : runLength);
-                    super.onDataPacket(header, run, runLength, from, transportIndex);
+                    if (0 == super.onDataPacket(header, run, runLength, from, transportIndex))
+                    {
+                        askAgainForSetup(from, transportIndex);
+                    }
                 }
                 case HeaderFlyweight.HDR_TYPE_SETUP ->
                 {
                     sockets.onSetup();
+                    setupRequests.onSetup(streamOf(header));
                     super.onSetupMessage(new SetupFlyweight(run), run, runLength, from, transportIndex);
                 }
                 case HeaderFlyweight.HDR_TYPE_RTTM ->
@@ -324,6 +347,12 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             }
         }
         return idleLength;
+    }
+
+    /** A SETUP has its ids at the same place as data. */
+    private static long streamOf(final DataHeaderFlyweight frame)
+    {
+        return DriverSockets.keyOf(frame.sessionId(), frame.streamId());
     }
 
     /** Aeron checks only the first eight bytes of a header. A stray datagram of another program may end after them. */

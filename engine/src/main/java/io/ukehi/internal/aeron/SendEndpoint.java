@@ -137,6 +137,11 @@ final class SendEndpoint extends SendChannelEndpoint
         final DriverConductorProxy conductor)
     {
         sockets.onStream(message.streamId());
+        if (0 != (message.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG))
+        {
+            // If the SETUP is lost, the receiver asks again at the next heartbeat.
+            sockets.onSetup();
+        }
         super.onStatusMessage(message, buffer, length, from, conductor);
     }
 

@@ -9,6 +9,10 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.protocol.DataHeaderFlyweight;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -177,6 +181,26 @@ class DriverSocketsTest
         final long length = 4 * driver.context().mtuLength();
         assertTrue(publication.offer(new UnsafeBuffer(new byte[(int)length])) > 0);
         assertTrue(invoked.flush() > length);
+    }
+
+    @Test
+    void shouldAskASenderOnlyAFewTimesMoreWhenItNeverSendsASetup() throws Exception
+    {
+        try (DatagramChannel sender = DatagramChannel.open().connect(new InetSocketAddress("localhost", PORT)))
+        {
+            sender.configureBlocking(false);
+            final ByteBuffer heartbeat = DataHeaderFlyweight.createDefaultHeader(7, 1, 0).byteBuffer();
+            int count = 0;
+            for (int i = 0; i < 2500; i++)
+            {
+                nowNs += STEP_NS;
+                sender.write(heartbeat.clear());
+                invoked.invoke();
+                count += sender.read(ByteBuffer.allocate(64)) > 0 ? 1 : 0;
+            }
+            // Aeron itself asks once a second.
+            assertEquals(3 + SetupRequests.MAX_REPETITIONS, count);
+        }
     }
 
     /** 100 us until it is asked for, 200 us at most until that is read, and the cycles in between. */

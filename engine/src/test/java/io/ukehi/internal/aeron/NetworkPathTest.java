@@ -13,6 +13,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.ukehi.internal.Sleeper;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -284,6 +285,41 @@ class NetworkPathTest
         }
         // Aeron repeats the same datagram every 10 ms at most.
         assertTrue(count >= 3, "repetitions: " + count);
+    }
+
+    /** An idle sender has few heartbeats left, and Aeron alone asks for a SETUP once a second. */
+    @Test
+    void shouldSetUpAStreamSoonAfterARestartWhenSetupsAreLost() throws IOException
+    {
+        launch(true, true);
+        connect(relay.port(), MTU);
+        for (int i = 0; i < 100; i++)
+        {
+            nowNs += 10 * MS;
+            sender.run();
+            relay.forward();
+            receiver.run();
+        }
+        receiver.close();
+        receiver = new End(true);
+        subscription = receiver.aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 1);
+        final List<Long> setupsNs = new ArrayList<>();
+        while (!subscription.isConnected())
+        {
+            nowNs += 10 * MS;
+            sender.run();
+            for (final byte[] datagram : relay.take())
+            {
+                final boolean isSetup = HeaderFlyweight.HDR_TYPE_SETUP == datagram[HeaderFlyweight.TYPE_FIELD_OFFSET];
+                if (!isSetup || setupsNs.add(nowNs) && setupsNs.size() > 3)
+                {
+                    relay.deliver(List.of(datagram));
+                }
+            }
+            receiver.run();
+        }
+        final long tookMs = (setupsNs.get(3) - setupsNs.getFirst()) / MS;
+        assertTrue(tookMs < 500, "three lost ones cost " + tookMs + " ms");
     }
 
     /** Without work a shared driver wakes no group. */
