@@ -94,7 +94,9 @@ final class Introductions
             state.clusterClock.onTold(
                 introduction.clusterTimeTerm, introduction.clusterTimeNs, peer.id == state.leaderId());
         }
-        if (isNextLife || !knowsThisLife)
+        // An answer is lost if its stream is not set up yet. It counts what it answers, so it causes no further one.
+        final boolean hasHeardNothing = 0 != introduction.life && 0 == introduction.heardCount;
+        if (isNextLife || !knowsThisLife || hasHeardNothing)
         {
             // A new life accepts no message before it knows this node's, and it waits for this answer before it votes.
             peer.isTold &= !isNextLife;

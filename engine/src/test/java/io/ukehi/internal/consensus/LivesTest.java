@@ -73,6 +73,32 @@ class LivesTest
         assertFalse(hears(2, 4));
     }
 
+    /** A restarted member knows this node's life from its directory, and the first answer may be lost. */
+    @Test
+    void shouldAnswerUntilTheNextLifeHasHeardThisNode()
+    {
+        start();
+        final Introduction introduction = solo.introductionOf(2, 4);
+        introduction.count = 1;
+        assertEquals(1, answersTo(2, introduction));
+        assertEquals(1, answersTo(2, introduction));
+        assertEquals(1, solo.raft.state.peers.of(2).heardCount, "so an answer asks for none");
+        introduction.heardCount = 2;
+        assertEquals(0, answersTo(2, introduction));
+        final Introduction ofOlderVersion = new Introduction();
+        ofOlderVersion.address.wrap("host3:9001".getBytes(StandardCharsets.US_ASCII));
+        answersTo(3, ofOlderVersion);
+        assertEquals(0, answersTo(3, ofOlderVersion), "it counts nothing");
+    }
+
+    private long answersTo(final int fromId, final Introduction introduction)
+    {
+        solo.pass(solo.config.heartbeatIntervalNs);
+        final long before = solo.raft.state.peers.of(fromId).sentCount;
+        solo.raft.onIntroduction(fromId, introduction);
+        return solo.raft.state.peers.of(fromId).sentCount - before;
+    }
+
     @Test
     void shouldNotHearAnOlderCopyWhoeverRemembersIt()
     {
