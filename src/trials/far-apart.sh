@@ -1,39 +1,38 @@
 #!/usr/bin/env bash
-# Members with default settings on hosts that are far apart. Needs root, and in FARLAN the path of a program that joins
-# network namespaces with a delay: see README.md.
+# Members with default settings on hosts that are far apart. Needs root, and a C compiler for far-network.c.
 #
 #   far-apart.sh speed [MS...]       times of commands and reads, and 200 MB to a new member, at these one-way delays
 #   far-apart.sh elections SECONDS   six clusters side by side: 20, 50 and 80 ms, without loss and with 1 %
 #   far-apart.sh take-over [RUNS]    the site of the voters is killed, and that of the learners takes over
 #
-# RATE is what each host can send, in Mbit/s (1000). LOSS is for "speed", in frames of a million (0).
-[ -x "${FARLAN:-}" ] || { echo "set FARLAN to the path of a built farlan" >&2; exit 2; }
-FARLAN=$(realpath "$FARLAN")
+# RATE is what each host can send, in Mbit/s (1000). LOSS is for "speed", in packets of a million (0).
+
+# The hosts end with the trial's own mounts, and nothing else on the machine sees them.
+[ -n "${OWN_MOUNTS:-}" ] || OWN_MOUNTS=1 exec unshare --mount --net bash "$0" "$@"
 . "$(dirname "$0")/common.bash"
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
 RATE=${RATE:-1000}
-namespaces=()
-trap 'for name in "${namespaces[@]}"; do ip netns del "$name"; done; finish' EXIT
+mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && ip link set lo up &&
+    cc -O2 -o far-network "$trials/far-network.c" || { failed=2; exit; }
+declare -A inputs
 
 now_ms() { date +%s%3N; }
-delay() { echo "delay_us=$(($2 * 1000)) loss_ppm=${3:-0} rate_mbit=$RATE" > "$1.next" && mv "$1.next" "$1.lan"; }
+# delay NAME MS [LOSS [HOST that sends nothing]]
+delay() { echo "$2 ${3:-0} $RATE ${4:-0}" >&"${inputs[$1]}"; }
 
-# Makes the hosts 10.77.0.1 and following of a network: lan NAME HOSTS MS [LOSS]
+# Makes the hosts NAME1 and following, at 10.77.0.1 and following: lan NAME HOSTS MS [LOSS]
 lan()
 {
-    local host hosts=()
-    for host in $(seq "$2"); do
-        ip netns add "far$$$1$host" || exit 2
-        hosts+=("far$$$1$host")
-        namespaces+=("far$$$1$host")
-    done
+    local host input
+    exec {input}> >(exec ./far-network "far$1" "$2")
+    pids[$1]=$! inputs[$1]=$input
     delay "$1" "${@:3}"
-    "$FARLAN" "$1.lan" 86400 "${hosts[@]}" > "$1-lan.log" 2>&1 &
-    pids[$1]=$!
     for host in $(seq "$2"); do
-        await 5 ip -n "far$$$1$host" address add "10.77.0.$host/24" dev far0 2> /dev/null || exit 2
-        ip -n "far$$$1$host" link set lo up
-        ip -n "far$$$1$host" link set far0 txqueuelen 10000 up
+        ip netns add "$1$host" && await 5 ip link set "far$1$host" netns "$1$host" name far0 2> /dev/null ||
+            { bad "there is no host $1$host"; exit; }
+        ip -n "$1$host" address add "10.77.0.$host/24" dev far0
+        ip -n "$1$host" link set lo up
+        ip -n "$1$host" link set far0 txqueuelen 10000 up
     done
 }
 
@@ -45,21 +44,21 @@ clients() { for id; do echo "$id=10.77.0.$(host_of "$id"):910$id"; done | paste 
 # node LAN ID MEMBERS [SETTING=VALUE...]
 node()
 {
-    ip netns exec "far$$$1$(host_of "$2")" env UKEHI_MEMBER_ID="$2" UKEHI_MEMBERS="$3" UKEHI_DATA_DIR="$work/$1$2" \
+    ip netns exec "$1$(host_of "$2")" env UKEHI_MEMBER_ID="$2" UKEHI_MEMBERS="$3" UKEHI_DATA_DIR="$work/$1$2" \
         UKEHI_HTTP_ENDPOINT=off "${@:4}" "$tree/ukehi" node >> "$work/$1$2.log" 2>&1 &
     pids[$1$2]=$!
 }
 
 # Runs the command line or FarClient on a host: on LAN+HOST ARGUMENT...
-on() { ip netns exec "far$$$1" timeout -k 5 200 "$tree/ukehi" "${@:2}"; }
+on() { ip netns exec "$1" timeout -k 5 200 "$tree/ukehi" "${@:2}"; }
 java_client=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:TieredStopAtLevel=1 -Xmx128m
     -cp "$work:$jar:$tree/engine/target/lib/*" FarClient)
-client() { ip netns exec "far$$$1" timeout -k 5 200 "${java_client[@]}" "${@:2}"; }
-writer() { ip netns exec "far$$$1" "${java_client[@]}" "$2" write "${@:3}" > "$1.written" 2> "$1-client.log" & pids[$1-client]=$!; }
+client() { ip netns exec "$1" timeout -k 5 200 "${java_client[@]}" "${@:2}"; }
+writer() { ip netns exec "$1" "${java_client[@]}" "$2" write "${@:3}" > "$1.written" 2> "$1-client.log" & pids[$1-client]=$!; }
 "$jdk/bin/javac" -proc:none -d "$work" -cp "$jar:$tree/engine/target/lib/*" "$trials/FarClient.java" || exit 2
 
 leads() { on "$1" status -e "$2" 2> /dev/null | grep -q ' leader '; }
-has_written() { [ "$(wc -l < "$1.written")" -ge "$2" ]; }
+has_written() { [ -e "$1.written" ] && [ "$(wc -l < "$1.written")" -ge "$2" ]; }
 # The highest term of the members: term LAN+HOST ENDPOINTS
 term() { on "$1" status -e "$2" --output json | grep -o '"term": *[0-9]*' | tr -dc '0-9\n' | sort -n | tail -n 1; }
 
@@ -178,7 +177,7 @@ take_over()
         writer "$here" "$(clients "${voters[@]}")" "run$run/" 0
         await 30 has_written "$here" 200 || { bad "run $run: the client does not write"; exit; }
         # The site goes at once, with what it had not sent yet.
-        echo "from=far$$$here delay_us=20000 loss_ppm=1000000" >> t.lan
+        delay t 20 0 "${here#t}"
         sleep 0.2
         for id in "${voters[@]}"; do stop "t$id" -KILL; done
         stop "$here-client" -KILL
