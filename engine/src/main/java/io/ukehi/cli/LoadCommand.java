@@ -37,8 +37,7 @@ import picocli.CommandLine.Option;
     name = "load",
     description = "Measures latency and rate of members that run with \"ukehi node --echo\", or with --store of a " +
         "store. Exit code 0 only if every request was answered.",
-    subcommands = LoadReportCommand.class,
-    mixinStandardHelpOptions = true)
+    subcommands = LoadReportCommand.class)
 final class LoadCommand implements Callable<Integer>
 {
     private static final int KEYS_DEFAULT = 10_000;

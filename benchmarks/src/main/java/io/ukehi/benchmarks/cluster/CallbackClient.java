@@ -61,7 +61,7 @@ abstract class CallbackClient implements EchoClient
             }
             else
             {
-                listener.onLost();
+                listener.onLost(buffer.getLong(index));
             }
         }, READ_LIMIT);
     }

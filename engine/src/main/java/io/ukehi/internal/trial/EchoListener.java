@@ -30,7 +30,13 @@ public interface EchoListener
     {
     }
 
-    /** Each command under way may be lost, or may still come back. A closed loop waits for none of them. */
+    /** As above, where the command's stamp is known. */
+    default void onLost(final long stampNs)
+    {
+        onLost();
+    }
+
+    /** Each command under way may be lost, or may still come back. A closed loop replaces them all. */
     default void onAllInDoubt()
     {
     }

@@ -51,9 +51,12 @@ public final class LoadGenerator
     private long measureFromNs;
     private long measureToNs;
     private long sent;
+    /** Commands that have come back or are lost. */
     private long ended;
+    /** Commands that hold a place in a closed loop. */
+    private long awaited;
     private long lastStampNs;
-    /** The commands up to this stamp count as ended, even if they come back later. */
+    /** The commands up to this stamp hold no place any more, although they may still come back. */
     private long givenUpToNs;
     private long receivedInTime;
     private long expected;
@@ -149,7 +152,7 @@ public final class LoadGenerator
     private int fillWindow()
     {
         int count = 0;
-        while (count < SEND_LIMIT && sent - ended < outstanding && send(clock.nanoTime()))
+        while (count < SEND_LIMIT && awaited < outstanding && send(clock.nanoTime()))
         {
             count++;
         }
@@ -179,6 +182,7 @@ public final class LoadGenerator
             return false;
         }
         sent++;
+        awaited++;
         lastStampNs = dueNs;
         if (isMeasured(dueNs))
         {
@@ -274,12 +278,10 @@ public final class LoadGenerator
         @Override
         public void onEcho(final long stampNs, final long index)
         {
-            if (stampNs - startNs < 0)
+            if (!onEnd(stampNs))
             {
-                // An earlier run with the same client has given up on this command.
                 return;
             }
-            ended += stampNs - givenUpToNs > 0 ? 1 : 0;
             final long nowNs = clock.nanoTime();
             if (isMeasured(nowNs))
             {
@@ -297,13 +299,32 @@ public final class LoadGenerator
         public void onLost()
         {
             ended++;
+            awaited--;
+        }
+
+        @Override
+        public void onLost(final long stampNs)
+        {
+            onEnd(stampNs);
         }
 
         @Override
         public void onAllInDoubt()
         {
-            ended = sent;
+            awaited = 0;
             givenUpToNs = lastStampNs;
+        }
+
+        /** Returns false for a command that an earlier run with the same client has given up. */
+        private boolean onEnd(final long stampNs)
+        {
+            if (stampNs - startNs < 0)
+            {
+                return false;
+            }
+            ended++;
+            awaited -= stampNs - givenUpToNs > 0 ? 1 : 0;
+            return true;
         }
     }
 }

@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = "Shows the results of several loads in one table and one picture. It adds those of clients that " +
-        "did the same work on one cluster at the same time.",
-    mixinStandardHelpOptions = true)
+        "did the same work on one cluster at the same time.")
 public final class LoadReportCommand implements Callable<Integer>
 {
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "JSON that a load has written.")

@@ -109,6 +109,27 @@ class LoadGeneratorTest
     }
 
     @Test
+    void shouldWaitAtTheEndForCommandsInDoubt()
+    {
+        system.outage(2_900 * MS, 3_100 * MS);
+        system.isDoubting = true;
+
+        assertEquals(0, generator(2).closedLoop(10, SECOND, 2 * SECOND).unanswered());
+    }
+
+    @Test
+    void shouldNotReplaceLostCommandsOfAnEarlierRun()
+    {
+        system.outage(500 * MS, 4 * SECOND);
+        assertEquals(10, generator(1).closedLoop(10, 0, SECOND).unanswered());
+        system.isLosing = true;
+
+        generator(2).closedLoop(10, 0, 2 * SECOND);
+
+        assertEquals(10, system.mostUnderWay);
+    }
+
+    @Test
     void shouldGiveTheResultUntilThenWhenStopped()
     {
         stopNs = 3 * SECOND;
@@ -193,9 +214,9 @@ class LoadGeneratorTest
             {
                 listener.onAllInDoubt();
             }
-            while (isLosing && leaderId() < 0 && null != underWay.poll())
+            while (isLosing && leaderId() < 0 && !underWay.isEmpty())
             {
-                listener.onLost();
+                listener.onLost(underWay.poll().stampNs());
             }
             while (leaderId() > 0 && !underWay.isEmpty() && underWay.peek().answerNs() <= elapsedNs)
             {
