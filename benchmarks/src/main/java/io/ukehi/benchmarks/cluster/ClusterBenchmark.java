@@ -11,10 +11,14 @@ import io.ukehi.node.NodeContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
@@ -201,9 +205,12 @@ public final class ClusterBenchmark implements Callable<Integer>
         }
         if (durabilities.stream().anyMatch(durability -> Durability.ASYNC != durability))
         {
-            final Histogram forces = ForceProbe.timesNs(Files.createDirectories(logDirectories().getFirst()), 4096);
-            System.out.printf("%na bare force of 4 KiB on this disk: p50 %.1f us, p99 %.1f us (%d of them)%n",
-                forces.getValueAtPercentile(50) / 1e3, forces.getValueAtPercentile(99) / 1e3, forces.getTotalCount());
+            System.out.println();
+            printForces(1);
+            if (nodes > directories.size())
+            {
+                printForces(Math.ceilDiv(nodes, directories.size()));
+            }
         }
         if (null != output)
         {
@@ -211,6 +218,24 @@ public final class ClusterBenchmark implements Callable<Integer>
             new Pictures(table, output).draw();
         }
         return !isCheck || new Check(table).run(System.out) ? 0 : 1;
+    }
+
+    /** What the disk itself takes. Members that share it also wait for each other's forces. */
+    private void printForces(final int writers) throws Exception
+    {
+        final Path directory = Files.createDirectories(logDirectories().getFirst());
+        final Callable<Histogram> probe = () -> ForceProbe.timesNs(directory, 4096);
+        final Histogram sum = new Histogram(3);
+        try (ExecutorService threads = Executors.newFixedThreadPool(writers))
+        {
+            for (final Future<Histogram> times : threads.invokeAll(Collections.nCopies(writers, probe)))
+            {
+                sum.add(times.get());
+            }
+        }
+        System.out.printf("a bare force of 4 KiB on this disk%s: p50 %.1f us, p99 %.1f us (%d of them)%n",
+            1 == writers ? "" : ", " + writers + " writers at once", sum.getValueAtPercentile(50) / 1e3,
+            sum.getValueAtPercentile(99) / 1e3, sum.getTotalCount());
     }
 
     private void printStages()
