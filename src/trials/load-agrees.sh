@@ -24,7 +24,7 @@ by_load()
     rm -rf 1 2 3
     for id in 1 2 3; do
         env "${alike[@]}" UKEHI_MEMBER_ID=$id UKEHI_MEMBERS="$(members 1 2 3)" UKEHI_DATA_DIR=$id \
-            UKEHI_JAVA_OPTS=$flags "$tree/ukehi" node --echo >> $id.log 2>&1 &
+            UKEHI_JAVA_OPTS="$flags" "$tree/ukehi" node --echo >> $id.log 2>&1 &
         pids[$id]=$!
     done
     UKEHI_JAVA_OPTS="$flags -XX:+AlwaysPreTouch" "$tree/ukehi" load -e "$endpoints" --timeout 30 \

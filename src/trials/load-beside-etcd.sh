@@ -53,4 +53,4 @@ for round in $(seq "${ROUNDS:-3}"); do
     of_ukehi
     of_etcd
 done
-medians puts {ukehi,etcd}-1.txt {ukehi,etcd}-1000.txt
+medians puts us {ukehi,etcd}-1.txt {ukehi,etcd}-1000.txt

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Transfers between 10,000 random accounts, in the tutorial's ledger and in TigerBeetle. Each has three members on three
-# hosts, and has its log on disk before it answers. Needs root, 16 GiB of memory, and in TIGERBEETLE the absolute path
-# of a release build. ROUNDS=3
+# hosts, which share this machine's disk and processors, and has its log on disk before it answers. The work differs:
+# the ledger logs 32 bytes and changes two numbers in memory. TigerBeetle logs 128 bytes, checks that the transfer's id
+# is new, and stores the transfer with its indexes on disk.
+# Needs root, 16 GiB of memory, and in TIGERBEETLE the absolute path of a release build. ROUNDS=3
 #   CACHE=2GiB  TigerBeetle advises a host's memory less 4 GiB, and at least 6 GiB for a host
 . "$(dirname "$0")/measure.bash"
 [ -x "${TIGERBEETLE:-}" ] || { bad "needs the absolute path of TigerBeetle's binary in TIGERBEETLE"; exit; }
@@ -21,7 +23,7 @@ classes="classes:$jar:$tree/engine/target/lib/*"
 program=("$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
     --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -cp "$classes")
 
-# Both write lines of: transfers a second, p50 and p99 in microseconds.
+# Both write lines of: transfers a second, p50 and p99.
 of_ukehi()
 {
     for id in 1 2 3; do on "$id" "${program[@]}" io.ukehi.example.LedgerNode $id "$host_members"; done
@@ -33,32 +35,40 @@ of_ukehi()
     rm -rf ledger-data-?
 }
 
-# Each load needs new replicas, because it uses the same ids: of_tigerbeetle UNDER-WAY TOTAL
+# Each load needs new replicas, because it uses the same ids: of_tigerbeetle CLIENTS BATCH TOTAL
 of_tigerbeetle()
 {
     for id in 1 2 3; do
         "$TIGERBEETLE" format --cluster=0 --replica=$((id - 1)) --replica-count=3 $id.tigerbeetle 2> format.log ||
             { bad "$(cat format.log)"; exit; }
         # The first write to a block costs more. A replica that has run for a while has written all of its log.
-        dd if=$id.tigerbeetle of=$id.tigerbeetle bs=4M iflag=direct oflag=direct conv=notrunc,fsync status=none
+        dd if=$id.tigerbeetle of=$id.tigerbeetle bs=4M iflag=direct oflag=direct conv=notrunc,fsync status=none ||
+            { bad "cannot write $work/$id.tigerbeetle"; exit; }
         rm -f $id.log
         on "$id" "$TIGERBEETLE" start --addresses=$replicas --cache-grid="${CACHE:-2GiB}" $id.tigerbeetle
     done
     for id in 1 2 3; do await 60 grep -qs 'listening on' $id.log || { bad "$(tail $id.log)"; exit; }; done
     # Rising ids are its best case, and the ledger keeps no earlier balances either. After the measurement the
-    # benchmark reads each transfer back. It rounds latencies down to whole milliseconds.
-    timeout 180 "$TIGERBEETLE" benchmark --addresses=$replicas --account-count=$accounts --transfer-batch-count="$1" \
-        --transfer-count="$2" --id-order=sequential --no-history --query-count=0 --validate > transfers.log 2>&1 &&
-        grep -q "^validated $2 transfers" transfers.log || { bad "$(tail transfers.log ./?.log)"; exit; }
+    # benchmark reads each transfer back; with several clients it can do that only if all batches are full.
+    timeout 180 "$TIGERBEETLE" benchmark --addresses=$replicas --account-count=$accounts --account-batch-count=1000 \
+        --clients="$1" --transfer-batch-count="$2" --transfer-count="$3" --id-order=sequential --no-history \
+        --query-count=0 --validate > transfers.log 2>&1 &&
+        grep -q "^validated $3 transfers" transfers.log || { bad "$(tail transfers.log ./?.log)"; exit; }
+    ! grep -E 'must be built with|Extra assertions|Direct IO is disabled' transfers.log ||
+        { bad "this is no release build: use \"zig build -Drelease\""; exit; }
     awk '/^load accepted/ { rate = $4 } $3 == "p50" { p50 = $5 } $3 == "p99" { p99 = $5 }
-        END { print rate, p50 * 1000, p99 * 1000 }' transfers.log >> "tigerbeetle-$1.txt"
+        END { print rate, p50, p99; exit !(rate > 0 && p50 != "" && p99 != "") }' transfers.log \
+        >> "tigerbeetle-$(($1 * $2)).txt" || { bad "no figures in: $(cat transfers.log)"; exit; }
     stop_all
     rm ./?.tigerbeetle
 }
 
 for round in $(seq "${ROUNDS:-3}"); do
     of_ukehi
-    of_tigerbeetle $batch $((200 * batch))
-    of_tigerbeetle 1 2000
+    of_tigerbeetle 1 1 2000
+    of_tigerbeetle 1 $batch $((200 * batch))
+    # A client waits for each batch, while Ukehi's sends the next transfers meanwhile. Several clients do that too.
+    of_tigerbeetle 4 $batch $((200 * batch))
 done
-medians transfers {ukehi,tigerbeetle}-1.txt {ukehi,tigerbeetle}-$batch.txt
+medians transfers us ukehi-{1,$batch}.txt
+medians transfers "ms (rounded down)" tigerbeetle-{1,$batch,$((4 * batch))}.txt

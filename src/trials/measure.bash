@@ -47,12 +47,12 @@ figure() { sed -E "s/.*\"$1\":([0-9.]+).*/\1/" "$2"; }
 
 median() { sort -g | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'; }
 
-# Prints the medians of files with a line for each round, which has a rate, p50 and p99: medians UNIT FILE...
+# Prints the medians of files with a line for each round, which has a rate, p50 and p99: medians WHAT UNIT FILE...
 medians()
 {
-    for file in "${@:2}"; do
+    for file in "${@:3}"; do
         read -r rate p50 p99 <<< "$(for column in 1 2 3; do cut -d ' ' -f $column "$file" | median; done | xargs)"
-        good "${file%.txt} under way: $rate $1/s, p50 $p50 us, p99 $p99 us; rounds: $(paste -sd ';' "$file")"
+        good "${file%.txt} under way: $rate $1/s, p50 $p50 $2, p99 $p99 $2; rounds: $(paste -sd ';' "$file")"
     done
 }
 
