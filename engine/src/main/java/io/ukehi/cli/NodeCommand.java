@@ -63,10 +63,6 @@ final class NodeCommand implements Callable<Integer>
             {
                 context.httpEndpoint("localhost");
             }
-            if (isEcho && null != context.dataDirectoryName())
-            {
-                refuseLogWithoutOwner(Path.of(context.dataDirectoryName()));
-            }
             return isEcho ? context.clusterId(EchoStateMachine.CLUSTER_ID).stateMachine(new EchoStateMachine(false)) :
                 context.stateMachine(new KvStateMachine());
         }
@@ -79,8 +75,12 @@ final class NodeCommand implements Callable<Integer>
     }
 
     /** An older or a converted log goes to the first member that starts on it, and an echo would drop its content. */
-    private static void refuseLogWithoutOwner(final Path data)
+    private void refuseLogWithoutOwner(final int groupId)
     {
+        // Only concluded settings know the default directory, and that of a group.
+        final NodeContext context = newContext();
+        final Path data =
+            Path.of((context.groups() > 1 ? context.groupId(groupId) : context).conclude().dataDirectoryName());
         final Storage storage = Files.isDirectory(data) ? new ReadOnlyStorage(data) : null;
         if (null != storage && SegmentFiles.isIn(storage))
         {
@@ -97,7 +97,14 @@ final class NodeCommand implements Callable<Integer>
     {
         try
         {
-            return UkehiGroups.launch(groupId -> newContext());
+            return UkehiGroups.launch(groupId ->
+            {
+                if (isEcho)
+                {
+                    refuseLogWithoutOwner(groupId);
+                }
+                return newContext();
+            });
         }
         catch (final StorageException ex)
         {

@@ -35,7 +35,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.json.JSONObject;
@@ -284,7 +283,13 @@ class LoadCommandTest
         assertEquals(IdentityFile.UNCLAIMED,
             IdentityFile.inspect(new ReadOnlyStorage(data), new ArrayList<>()).memberId());
 
-        IoUtil.delete(data.toFile(), false);
+        // The member derives this directory from its settings, as it does the default one.
+        final Path groups = Files.createDirectory(directory.resolve("groups"));
+        final Path group = Files.move(data, groups.resolve("group-0"));
+        final String ofGroups = Files.writeString(directory.resolve("groups.properties"),
+            Files.readString(Path.of(settings)).replace(data.toString(), groups + "\nukehi.groups=2")).toString();
+        assertTrue(Tool.run(1, "node", "--echo", "-c", ofGroups).contains(group + " has a log"));
+
         start(EchoStateMachine.CLUSTER_ID, 1, () -> new EchoStateMachine(false));
         member.close();
         assertTrue(Tool.run(1, "node", "-c", settings).contains("a directory of its own"));
