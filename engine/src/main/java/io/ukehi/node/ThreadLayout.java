@@ -6,8 +6,8 @@ import static io.ukehi.node.NodeContext.IDLE_STRATEGY_PROP_NAME;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * How a node's duty cycle uses the processors. Where the user has set nothing, their number decides. A duty cycle that
@@ -31,14 +31,21 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
     static int wholeProcessors(final int available, final Path root, final Path ownGroups)
     {
         int least = wholeProcessors(available, root);
-        try (Stream<String> lines = Files.lines(ownGroups))
+        try
         {
-            Path group = root;
-            for (final String name : lines.filter(line -> line.startsWith("0::/")).findAny().orElse("0::/")
-                .substring("0::/".length()).split("/"))
+            for (final String line : Files.readAllLines(ownGroups))
             {
-                group = group.resolve(name);
-                least = wholeProcessors(least, group);
+                // A number, the controllers and the group. The second version of control groups names no controller.
+                final String[] fields = line.split(":", 3);
+                if (fields[1].isEmpty() || List.of(fields[1].split(",")).contains("cpu"))
+                {
+                    Path group = fields[1].isEmpty() ? root : root.resolve("cpu");
+                    for (final String name : fields[2].split("/"))
+                    {
+                        group = group.resolve(name);
+                        least = withinQuota(least, group);
+                    }
+                }
             }
         }
         catch (final IOException | RuntimeException ignore)
@@ -48,19 +55,25 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
         return least;
     }
 
+    /** The first version of control groups has a tree for each controller. */
+    static int wholeProcessors(final int available, final Path root)
+    {
+        return withinQuota(withinQuota(available, root), root.resolve("cpu"));
+    }
+
     /**
      * The JVM rounds a container's quota up, and this method rounds it down. Linux stops all threads of a container
      * that has used up its quota, for up to 100 ms.
      */
-    static int wholeProcessors(final int available, final Path cgroup)
+    private static int withinQuota(final int available, final Path cgroup)
     {
         try
         {
             // Both versions of control groups have a quota and its period, in microseconds.
             final String[] limit = (Files.exists(cgroup.resolve("cpu.max")) ?
                 Files.readString(cgroup.resolve("cpu.max")) :
-                Files.readString(cgroup.resolve("cpu/cpu.cfs_quota_us")) + " " +
-                Files.readString(cgroup.resolve("cpu/cpu.cfs_period_us"))).trim().split("\\s+");
+                Files.readString(cgroup.resolve("cpu.cfs_quota_us")) + " " +
+                Files.readString(cgroup.resolve("cpu.cfs_period_us"))).trim().split("\\s+");
             final long quotaUs = Long.parseLong(limit[0]);
             return quotaUs < 0 ? available : Math.clamp(quotaUs / Long.parseLong(limit[1]), 1, available);
         }

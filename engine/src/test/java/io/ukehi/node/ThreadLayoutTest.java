@@ -43,6 +43,18 @@ class ThreadLayoutTest
             4, directory, Files.writeString(directory.resolve("own"), "0::/system.slice/ukehi.service\n")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"-1, 4", "150000, 1", "200000, 2"})
+    void shouldFindAUnitsQuotaWithTheFirstVersionOfControlGroups(final long quotaUs, final int expected)
+        throws IOException
+    {
+        final Path unit = Files.createDirectories(directory.resolve("cpu/system.slice/ukehi.service"));
+        Files.writeString(unit.resolve("cpu.cfs_quota_us"), quotaUs + "\n");
+        Files.writeString(unit.resolve("cpu.cfs_period_us"), "100000\n");
+        assertEquals(expected, ThreadLayout.wholeProcessors(4, directory, Files.writeString(directory.resolve("own"),
+            "5:cpuset:/\n4:cpu,cpuacct:/system.slice/ukehi.service\n0::/system.slice/ukehi.service\n")));
+    }
+
     @Test
     void shouldGiveTheDutyCycleTheChosenStrategy()
     {
