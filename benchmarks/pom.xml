@@ -61,7 +61,10 @@
                             <transformers>
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                                     <mainClass>io.ukehi.benchmarks.BenchmarkMain</mainClass>
-                                    <manifestEntries><Add-Opens>java.base/jdk.internal.misc</Add-Opens></manifestEntries>
+                                    <manifestEntries>
+                                        <Add-Opens>java.base/jdk.internal.misc</Add-Opens>
+                                        <Implementation-Version>${project.version}</Implementation-Version>
+                                    </manifestEntries>
                                 </transformer>
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                             </transformers>

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -146,6 +147,10 @@ public final class ClusterBenchmark implements Callable<Integer>
     public static void main(final String[] args)
     {
         final CommandLine commandLine = new CommandLine(new ClusterBenchmark());
+        final String version = "ukehi " +
+            Objects.toString(ClusterBenchmark.class.getPackage().getImplementationVersion(), "(not packaged)");
+        commandLine.getCommandSpec().version(version);
+        commandLine.getSubcommands().values().forEach(command -> command.getCommandSpec().version(version));
         Drivers.setProperties(0 == args.length || !commandLine.getSubcommands().containsKey(args[0]));
         System.exit(commandLine
             .setCaseInsensitiveEnumValuesAllowed(true)
