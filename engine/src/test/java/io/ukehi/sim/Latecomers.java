@@ -14,8 +14,9 @@ import org.agrona.BitUtil;
  * Delivers entries to a follower just after the snapshot that replaces them. The leader's entries to the follower are
  * more and more late. The leader takes a snapshot, gives up its log below it, and has to send the snapshot. When the
  * follower has all of it, but has not installed it yet, the late entries arrive, up to the snapshot's last one or
- * beyond. They do not say that it is committed; a heartbeat that does may come with them. This happens to one follower
- * at a time, in clusters that take snapshots only on request.
+ * beyond. They do not say that it is committed, but a follower remembers what heartbeats have said. So half of the time
+ * heartbeats are lost from the request for the snapshot on. This happens to one follower at a time, in clusters that
+ * take snapshots only on request.
  */
 final class Latecomers
 {
@@ -32,8 +33,8 @@ final class Latecomers
     private long term;
     private long endNs;
     private long nextNs;
-    /** The latest that the leader has sent to the node; null if none. */
-    private SimEvent heartbeat;
+    /** Whether the node gets no heartbeat that could say that the snapshot's last entry is committed. */
+    private boolean isUntold;
     /** Whether entries come as the snapshot begins to come, and not as it is whole. */
     private boolean isEarly;
 
@@ -69,7 +70,7 @@ final class Latecomers
         }
         world.network().joinAll();
         late.clear();
-        heartbeat = null;
+        isUntold = random.nextBoolean();
         stage = Stage.SLOW;
         leader = leading;
         node = other;
@@ -89,7 +90,7 @@ final class Latecomers
         return Stage.SLOW == stage || Stage.ASKED == stage;
     }
 
-    /** A message is sent. True if it is on its way, for long or for no longer than it must be. */
+    /** A message is sent. True if it is dealt with here: kept back, lost, or brought as soon as can be. */
     boolean takes(final SimEvent event)
     {
         if (!isUnderWay() || (event.from != leader.id() && event.node != leader.id()))
@@ -104,13 +105,13 @@ final class Latecomers
         return true;
     }
 
-    /** Whether a message to the node is kept back; of what is not, the latest heartbeat may come once more. */
+    /** Whether a message to the node is kept back or lost. */
     private boolean holds(final SimEvent event)
     {
         header.wrap(event.buffer, 0);
         if (HeartbeatDecoder.TEMPLATE_ID == header.templateId())
         {
-            heartbeat = copy(event);
+            return isUntold && Stage.SLOW != stage;
         }
         if (Stage.LEFT == stage || AppendDecoder.TEMPLATE_ID != header.templateId())
         {
@@ -123,16 +124,6 @@ final class Latecomers
         }
         late.put(append.sequence(), new Late(event, append.prevIndex(), lastIndex(event), append.commitIndex()));
         return true;
-    }
-
-    private static SimEvent copy(final SimEvent event)
-    {
-        final SimEvent copy = new SimEvent();
-        copy.kind = event.kind;
-        copy.node = event.node;
-        copy.from = event.from;
-        copy.message(event.buffer, 0, event.length, null, 0, 0);
-        return copy;
     }
 
     private long lastIndex(final SimEvent event)
@@ -225,17 +216,17 @@ final class Latecomers
     {
         if (isEarly)
         {
-            bringAll(receiver, snapshotIndex, false);
+            bringAll(receiver, snapshotIndex);
         }
     }
 
     /** A node has heard that what it has received is durable, and has done nothing about that yet. */
     void onReceived(final SimNode receiver, final long snapshotIndex)
     {
-        bringAll(receiver, snapshotIndex, random.nextBoolean());
+        bringAll(receiver, snapshotIndex);
     }
 
-    private void bringAll(final SimNode receiver, final long snapshotIndex, final boolean isTold)
+    private void bringAll(final SimNode receiver, final long snapshotIndex)
     {
         if (Stage.LEFT != stage || receiver != node || receiver.raft().term() != term)
         {
@@ -246,10 +237,6 @@ final class Latecomers
         {
             world.hit(FaultKind.LATECOMERS);
             coming.forEach(message -> bring(message.event, 1));
-            if (isTold && null != heartbeat)
-            {
-                bring(heartbeat, 1);
-            }
         }
         stage = Stage.NOTHING;
         late.clear();
