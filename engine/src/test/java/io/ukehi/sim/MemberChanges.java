@@ -28,6 +28,8 @@ final class MemberChanges
     /** By node: the members checked last, and what they were compared with. */
     private final Configuration[] checked;
     private final Configuration[] checkedAgainst;
+    /** By node: the index of the snapshot checked last. */
+    private final long[] checkedSnapshots;
 
     MemberChanges(final World world, final SimRandom random)
     {
@@ -36,6 +38,7 @@ final class MemberChanges
         this.random = random;
         this.checked = new Configuration[settings.size];
         this.checkedAgainst = new Configuration[settings.size];
+        this.checkedSnapshots = new long[settings.size];
         this.first = Configuration.of(IntStream.rangeClosed(1, settings.members).toArray(), new int[0], Map.of());
     }
 
@@ -169,6 +172,19 @@ final class MemberChanges
             checkedAgainst[slot] = told;
             Violation.check(null == told || members.equals(told),
                 "the members are those of the newest configuration in the log", node.id(), node.log().lastIndex());
+        }
+        checkSnapshot(node);
+    }
+
+    /** Whoever starts from a snapshot, or is sent it, has no other word of who the members were. */
+    private void checkSnapshot(final SimNode node)
+    {
+        final long index = node.snapshotIndex();
+        if (index > 0 && index != checkedSnapshots[node.id() - 1])
+        {
+            checkedSnapshots[node.id() - 1] = index;
+            Violation.check(node.snapshotMembers().equals(before(node, index + 1)),
+                "a snapshot tells of the members at its last entry", node.id(), index);
         }
     }
 

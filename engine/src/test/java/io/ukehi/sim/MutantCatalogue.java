@@ -401,8 +401,11 @@ final class MutantCatalogue
             "if (!state.isSettled() || appender.isHoldingBack() || begunIndex != state.membership.index())");
         add(36, "a snapshot's members are passed over", "internal/consensus/SnapshotReceiver",
             "            state.membership.reset(snapshot.index(), snapshot.configuration());\n", "");
-        add(36, "a snapshot tells of members whom nobody knew", "internal/consensus/Membership",
-            "return indexes[0] <= index && at(index).voters().length > 0;", "return indexes[0] <= index;");
+        add(36, "a snapshot tells of members who came later", "internal/consensus/Membership",
+            "return indexes[0] <= index && at(index).voters().length > 0;", "return at(index).voters().length > 0;");
+        add(36, "a snapshot tells of members who are not committed", "internal/replica/ReplicaSnapshots",
+            "members = raft.configurationAt(index);",
+            "members = null == raft.configurationAt(index) ? null : raft.configuration();");
         add(37, "the new voters of a joint configuration decide alone", "internal/consensus/Membership",
             "return current.isJoint() ?\n            Math.min(reached, reachedBy(current.oldVoters(), oldVoterMask, " +
             "values, own)) : reached;", "return reached;");

@@ -26,7 +26,6 @@ import io.ukehi.internal.transport.PeerPublisher;
 import io.ukehi.raft.Role;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A complete node over all of its lives: the production classes from the peers' codec to the files, with simulated
@@ -128,8 +127,7 @@ final class SimNode implements RaftInvariants.Replica
         rules.begin();
         if (snapshotIndex > 0)
         {
-            final UnsafeBuffer members = new UnsafeBuffer(snapshots.newest().members());
-            config.configuration(Configuration.decode(members, 0, members.capacity()), snapshotIndex);
+            config.configuration(snapshotMembers(), snapshotIndex);
         }
         lastSend.forget();
         ownTime.begin();
@@ -327,6 +325,12 @@ final class SimNode implements RaftInvariants.Replica
     long snapshotIndex()
     {
         return null == snapshots || null == snapshots.newest() ? 0 : snapshots.newest().index();
+    }
+
+    /** The members that the newest snapshot tells of. */
+    Configuration snapshotMembers()
+    {
+        return Configuration.decode(snapshots.newest().members());
     }
 
     LastSend lastSend()
