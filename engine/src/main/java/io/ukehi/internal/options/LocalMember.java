@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.agrona.Strings;
 
 /**
@@ -38,9 +37,8 @@ public final class LocalMember
     {
         for (final Path file : files)
         {
-            // The values of systemd's variables may stand in quotes.
-            SettingsFile.read(file).properties().forEach((name, value) -> values.put(
-                Settings.environmentName(name.toString()), value.toString().replaceFirst("^([\"'])(.*)\\1$", "$2")));
+            SettingsFile.read(file).properties().forEach(
+                (name, value) -> values.put(Settings.environmentName(name.toString()), value.toString()));
         }
         values.putAll(environment);
         members = NodeAddress.parse(get("ukehi.members", ""), new ArrayList<>());
@@ -52,13 +50,30 @@ public final class LocalMember
             CONFIG_PROP_NAME, System.getenv(Settings.environmentName(CONFIG_PROP_NAME)));
         try
         {
-            return new LocalMember(System.getenv(), Strings.isEmpty(named) ?
-                Stream.of(CONFIG, VARIABLES).filter(Files::isReadable).toList() : List.of(Path.of(named)));
+            if (!Strings.isEmpty(named))
+            {
+                return new LocalMember(System.getenv(), List.of(Path.of(named)));
+            }
+            final Map<String, String> environment = variables(VARIABLES);
+            environment.putAll(System.getenv());
+            return new LocalMember(environment, Files.isReadable(CONFIG) ? List.of(CONFIG) : List.of());
         }
         catch (final IOException ex)
         {
             throw new IllegalStateException("cannot read the settings of this machine's member: " + ex, ex);
         }
+    }
+
+    /** What systemd takes from a file of variables, whose values may stand in quotes. Empty if it cannot be read. */
+    static Map<String, String> variables(final Path file) throws IOException
+    {
+        final Map<String, String> variables = new HashMap<>();
+        if (Files.isReadable(file))
+        {
+            SettingsFile.read(file).properties().forEach((name, value) -> variables.put(
+                Settings.environmentName(name.toString()), value.toString().replaceFirst("^([\"'])(.*)\\1$", "$2")));
+        }
+        return variables;
     }
 
     /** The value of a member's setting. */
@@ -112,12 +127,25 @@ public final class LocalMember
     /** Where a member answers HTTP: at its client port, unless it is this machine's member, whose settings say it. */
     public InetSocketAddress httpAddress(final int memberId, final String host, final int clientPort)
     {
-        final boolean isOwn = number("ukehi.member.id", 0) == memberId && members.stream()
+        final boolean isOwn = hasId(memberId) && members.stream()
             .anyMatch(member -> member.id() == memberId && member.clientEndpoint().equals(host + ":" + clientPort));
         final String setting = get("ukehi.http.endpoint", "localhost");
         final InetSocketAddress own =
             isOwn && !HttpAddress.OFF.equals(setting) ? HttpAddress.parse(setting, clientPort) : null;
         return null == own || own.isUnresolved() || own.getAddress().isAnyLocalAddress() ?
             InetSocketAddress.createUnresolved(host, null == own ? clientPort : own.getPort()) : own;
+    }
+
+    private boolean hasId(final int memberId)
+    {
+        try
+        {
+            return number("ukehi.member.id", 0) == memberId;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // No member starts with such an id, and other members can be asked all the same.
+            return false;
+        }
     }
 }

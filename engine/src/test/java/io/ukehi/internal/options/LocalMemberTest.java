@@ -50,6 +50,29 @@ class LocalMemberTest
         assertTrue(message.contains("ukehi.cluster.id = 'blue'"), message);
     }
 
+    @Test
+    void shouldKeepQuotesInTheFileOfSettingsAsTheMemberDoes() throws IOException
+    {
+        final Path file = settings("ukehi.http.token=\"0123456789abcdef\"");
+        assertEquals("\"0123456789abcdef\"", new LocalMember(Map.of(), List.of(file)).get("ukehi.http.token", ""));
+    }
+
+    @Test
+    void shouldDropQuotesInTheFileOfVariablesAsSystemdDoes() throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("ukehi"), "UKEHI_A=\"one\"\nUKEHI_B='two'\n");
+        assertEquals(Map.of("UKEHI_A", "one", "UKEHI_B", "two"), LocalMember.variables(file));
+    }
+
+    @Test
+    void shouldAskAtTheClientPortWhenTheMembersIdIsNoNumber() throws IOException
+    {
+        final Path file = settings("ukehi.http.endpoint=127.0.0.1:8080");
+        final LocalMember local = new LocalMember(Map.of("UKEHI_MEMBER_ID", "ukehi-0"), List.of(file));
+        assertEquals(9101, local.httpAddress(1, "127.0.0.1", 9101).getPort());
+        assertEquals(9102, local.httpAddress(2, "127.0.0.1", 9102).getPort());
+    }
+
     private Path settings(final String lines) throws IOException
     {
         return Files.writeString(directory.resolve("node.properties"), "ukehi.members=1=127.0.0.1:9001:9101\n" + lines);
