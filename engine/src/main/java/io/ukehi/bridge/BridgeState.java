@@ -119,10 +119,10 @@ final class BridgeState
         gatewayIds.add(owner);
     }
 
-    Gateway removeGateway(final long owner)
+    void removeGateway(final long owner)
     {
         gatewayIds.remove(owner);
-        return gateways.remove(owner);
+        gateways.remove(owner);
     }
 
     void addOwnMessage(final DirectBuffer buffer, final int offset, final int length)

@@ -52,19 +52,19 @@ public final class ClusterGateway implements AutoCloseable
     /** Whether the gateway reaches a leader that knows it, so that clients can connect. Any thread. */
     public boolean isAttached()
     {
-        return agent.isAttached();
+        return agent.isUsable && null == agent.failure;
     }
 
     /** Clients that are connected. Any thread. */
     public int sessionCount()
     {
-        return agent.sessionCount();
+        return agent.sessionCount;
     }
 
     /** The error that has stopped the gateway; null while it runs, and after an orderly end. Any thread. */
     public Throwable failure()
     {
-        return agent.failure();
+        return agent.failure;
     }
 
     /** Stops the gateway. Its sessions wait 20 seconds for another one. Idempotent. */

@@ -85,11 +85,6 @@ final class ClusterLink implements PushListener
         return isAttached && UkehiClient.State.CONNECTED == client.state();
     }
 
-    int maxCommandLength()
-    {
-        return client.maxCommandLength();
-    }
-
     /** Why the gateway cannot go on; null if it can. */
     String problem()
     {

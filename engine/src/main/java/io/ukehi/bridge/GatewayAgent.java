@@ -18,6 +18,7 @@ import io.ukehi.bridge.GatewaySession.State;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.SemanticVersion;
 import org.agrona.collections.Long2LongHashMap;
@@ -41,6 +42,10 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     /** Connections beyond the limit of sessions, to tell clients that they are refused. */
     private static final int SPARE_CONNECTIONS = 64;
 
+    /** For any thread. */
+    volatile int sessionCount;
+    volatile boolean isUsable;
+    volatile Throwable failure;
     private final GatewayParts parts;
     private final ClusterLink link;
     private final int memberId;
@@ -59,9 +64,6 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private long nowNs;
     /** Of the message that is being read. */
     private int imageId;
-    private volatile int sessionCount;
-    private volatile boolean isUsable;
-    private volatile Throwable failure;
 
     GatewayAgent(final GatewayParts parts)
     {
@@ -189,7 +191,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             return true;
         }
-        if (in.capacity() > link.maxCommandLength())
+        if (in.capacity() > parts.client.maxCommandLength())
         {
             drop(session, "a message of " + in.capacity() + " bytes is longer than ukehi.max.command.length");
             return true;
@@ -225,7 +227,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else
         {
-            authenticate(session, () -> parts.authenticator.onConnectRequest(session.id, credentials, epochMs()));
+            authenticate(session, nowMs -> parts.authenticator.onConnectRequest(session.id, credentials, nowMs));
         }
     }
 
@@ -237,16 +239,12 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         return session;
     }
 
-    private static long epochMs()
-    {
-        return System.currentTimeMillis();
-    }
-
-    private void authenticate(final GatewaySession session, final Runnable call)
+    /** @param call of the authenticator, which gets the epoch time in milliseconds. */
+    private void authenticate(final GatewaySession session, final LongConsumer call)
     {
         try
         {
-            call.run();
+            call.accept(System.currentTimeMillis());
         }
         catch (final RuntimeException ex)
         {
@@ -265,7 +263,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             session.correlationId = response.correlationId();
             session.activeNs = nowNs;
-            authenticate(session, () -> parts.authenticator.onChallengeResponse(session.id, credentials, epochMs()));
+            authenticate(session, nowMs -> parts.authenticator.onChallengeResponse(session.id, credentials, nowMs));
         }
     }
 
@@ -304,9 +302,9 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             session.isCloseAsked |= isAsking;
             return isAsking ? 1 : 0;
         }
-        if (null != session.problem())
+        if (null != session.problem)
         {
-            drop(session, session.problem());
+            drop(session, session.problem);
         }
         else if (isSilent && !isHeldUp(session))
         {
@@ -318,16 +316,11 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else if ((State.CONNECTING == before || State.CHALLENGED == before) && session.isConnected())
         {
-            askAuthenticator(session);
+            authenticate(session, State.CONNECTING == before ?
+                nowMs -> parts.authenticator.onConnectedSession(session, nowMs) :
+                nowMs -> parts.authenticator.onChallengedSession(session, nowMs));
         }
         return before == session.state ? 0 : 1;
-    }
-
-    private void askAuthenticator(final GatewaySession session)
-    {
-        authenticate(session, State.CONNECTING == session.state ?
-            () -> parts.authenticator.onConnectedSession(session, epochMs()) :
-            () -> parts.authenticator.onChallengedSession(session, epochMs()));
     }
 
     private boolean isHeldUp(final GatewaySession session)
@@ -511,23 +504,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     @Override
     public void onMissed()
     {
-        sessions.stream().filter(GatewayAgent::isInCluster).forEach(session -> session.fail(
-            "the service has sent more messages at once than the members keep: raise ukehi.push.retention"));
-    }
-
-    boolean isAttached()
-    {
-        return isUsable && null == failure;
-    }
-
-    int sessionCount()
-    {
-        return sessionCount;
-    }
-
-    Throwable failure()
-    {
-        return failure;
+        sessions.stream().filter(GatewayAgent::isInCluster).forEach(session -> session.problem =
+            "the service has sent more messages at once than the members keep: raise ukehi.push.retention");
     }
 
     @Override

@@ -65,13 +65,15 @@ final class GatewaySession implements SessionProxy
     /** For the client; null if the reason says all. */
     String closeDetail;
     boolean isCloseAsked;
+    /** Why the session cannot go on; null if it can. */
+    String problem;
     private final GatewayParts parts;
     private final ExpandableRingBuffer backlog = new ExpandableRingBuffer(0, 2 * MAX_BACKLOG_LENGTH, false);
-    private final ExpandableRingBuffer.MessageConsumer sender = this::sendFromBacklog;
+    private final ExpandableRingBuffer.MessageConsumer sender =
+        (buffer, offset, length, next) -> publish(buffer, offset, length);
     private final ExpandableArrayBuffer event = new ExpandableArrayBuffer();
     private long registrationId;
     private ExclusivePublication publication;
-    private String problem;
 
     GatewaySession(final GatewayParts parts, final long id, final int streamId, final String channel, final long nowNs)
     {
@@ -94,17 +96,6 @@ final class GatewaySession implements SessionProxy
     {
         registrationId = Aeron.NULL_VALUE;
         problem = "its response channel " + channel + " cannot be opened: " + cause.getMessage();
-    }
-
-    /** Why the session cannot go on; null if it can. */
-    String problem()
-    {
-        return problem;
-    }
-
-    void fail(final String why)
-    {
-        problem = why;
     }
 
     /** The client may send from now on, with this term. */
@@ -152,11 +143,6 @@ final class GatewaySession implements SessionProxy
         // The gateway does not read the keep-alives of a slow client.
         activeNs = wasSlow ? nowNs : activeNs;
         return 1;
-    }
-
-    private boolean sendFromBacklog(final DirectBuffer buffer, final int offset, final int length, final int next)
-    {
-        return publish(buffer, offset, length);
     }
 
     /** Sends a message of the service. None follows one that was lost. */

@@ -5,12 +5,13 @@ final class ServiceThread
 {
     private static final long STOP_TIMEOUT_MS = 5000;
 
+    /** What the call has thrown; null if nothing. */
+    volatile Throwable failure;
     private final Thread thread;
-    private volatile Throwable failure;
 
     ServiceThread(final Runnable call)
     {
-        thread = Thread.ofPlatform().name("ukehi-service-snapshot").daemon().unstarted(() ->
+        thread = Thread.ofPlatform().name("ukehi-service-snapshot").daemon().start(() ->
         {
             try
             {
@@ -21,19 +22,12 @@ final class ServiceThread
                 failure = thrown;
             }
         });
-        thread.start();
     }
 
     /** Once this is true, all that the call has done is visible. */
     boolean hasEnded()
     {
         return !thread.isAlive();
-    }
-
-    /** What the call has thrown; null if nothing. */
-    Throwable failure()
-    {
-        return failure;
     }
 
     /** Interrupts the call, and gives it some time to end. */

@@ -18,7 +18,6 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
 {
     private final ServiceHost host;
     private final BridgeState state;
-    private final ServiceRecords.Reader reader = this::onFragment;
     private ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private int messageLength;
     private SnapshotPipe pipe;
@@ -36,7 +35,7 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
     {
         if (ServiceRecords.isOne(buffer, offset, length))
         {
-            ServiceRecords.read(buffer, offset, length, reader);
+            ServiceRecords.read(buffer, offset, length, this::onFragment);
         }
         else
         {
@@ -92,9 +91,9 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
     private boolean hasServiceReturned()
     {
         final boolean hasEnded = null != thread && thread.hasEnded();
-        if (hasEnded && null != thread.failure())
+        if (hasEnded && null != thread.failure)
         {
-            LangUtil.rethrowUnchecked(thread.failure());
+            LangUtil.rethrowUnchecked(thread.failure);
         }
         return hasEnded;
     }

@@ -101,7 +101,7 @@ final class SnapshotTaker implements SnapshotTask
     /** The node removes its log after a snapshot, so it must not keep one that may lack something. */
     private boolean isWhole()
     {
-        Throwable problem = thread.failure();
+        Throwable problem = thread.failure;
         if (null == problem && pipe.publication.position() != pipe.image.position())
         {
             problem = new ClusterException("the snapshot is given up, because its publication was closed or a claim " +

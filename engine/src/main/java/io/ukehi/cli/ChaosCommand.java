@@ -46,8 +46,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "chaos",
     description = "Runs a cluster of processes, kills, pauses and partitions them every few seconds while clients " +
-        "read and write a few keys, and checks that their history is linearizable. Exit code 0 only then.",
-    mixinStandardHelpOptions = true)
+        "read and write a few keys, and checks that their history is linearizable. Exit code 0 only then.")
 final class ChaosCommand implements Callable<Integer>
 {
     private static final int CHECK_STEPS = 50_000_000;

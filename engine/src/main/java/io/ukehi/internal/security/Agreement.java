@@ -91,7 +91,7 @@ final class Agreement
         {
             throw new GeneralSecurityException("its certificate does not have the role member");
         }
-        socket.getOutputStream().write(offer(ByteBuffer.allocate(Long.BYTES + Integer.BYTES + secret.length)));
+        sendOffer();
         final int role = in.readUnsignedByte();
         if (REFUSED == role || role > Role.values().length)
         {
@@ -128,8 +128,7 @@ final class Agreement
             // Its first datagram may come before its last byte here.
             keyring.sealWith(partner, sealingKey);
         }
-        socket.getOutputStream().write(offer(
-            ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + secret.length).put((byte)(role.ordinal() + 1))));
+        sendOffer((byte)(role.ordinal() + 1));
         if (DONE == in.read())
         {
             keyring.sealWith(partner, sealingKey);
@@ -137,9 +136,10 @@ final class Agreement
         socket.shutdownOutput();
     }
 
-    private byte[] offer(final ByteBuffer message)
+    private void sendOffer(final byte... head) throws IOException
     {
-        return message.putLong(keyring.process).putInt(keyId).put(secret).array();
+        socket.getOutputStream().write(ByteBuffer.allocate(head.length + Long.BYTES + Integer.BYTES + secret.length)
+            .put(head).putLong(keyring.process).putInt(keyId).put(secret).array());
     }
 
     private void readOffer() throws IOException, GeneralSecurityException
