@@ -51,7 +51,6 @@ public final class DriverSecurity implements AutoCloseable
     final Long2LongHashMap answers = new Long2LongHashMap(TO_MEMBER);
     /** Of the member's client port; null until that is open. */
     volatile StreamOwners clientStreams;
-    private final boolean isMember;
     private final Map<InetSocketAddress, String> problems = new ConcurrentHashMap<>();
     private KeyPort peerPort;
     private KeyPort clientPort;
@@ -65,7 +64,6 @@ public final class DriverSecurity implements AutoCloseable
     public DriverSecurity(
         final String directory, final int partnerLimit, final boolean isPlainAllowed, final ErrorHandler errors)
     {
-        isMember = partnerLimit > 0;
         keyring = new Keyring(Path.of(directory), partnerLimit,
             TimeUnit.MILLISECONDS.toNanos(Long.getLong(Keyring.RENEWAL_PROP_NAME, TimeUnit.HOURS.toMillis(1))),
             errors);
@@ -143,7 +141,7 @@ public final class DriverSecurity implements AutoCloseable
                 throw new IllegalArgumentException(property + " would bypass security: remove it");
             }
         }
-        if (isMember && !DirectBuffer.SHOULD_BOUNDS_CHECK)
+        if (keyring.isMember() && !DirectBuffer.SHOULD_BOUNDS_CHECK)
         {
             throw new IllegalArgumentException(
                 DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + " would let a client crash a member: remove it");
@@ -229,14 +227,7 @@ public final class DriverSecurity implements AutoCloseable
 
     KeyLink newLink()
     {
-        return new KeyLink(keyring, sealer.isPlainAllowed, (address, problem, isLasting) ->
-        {
-            problems.compute(address, (key, before) -> problem);
-            if (isLasting && isMember && !sealer.isPlainAllowed)
-            {
-                keyring.warn(problem);
-            }
-        });
+        return new KeyLink(keyring, sealer.isPlainAllowed, problems);
     }
 
     /** Why members give no keys, a line each; empty if all do. Any thread. */

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import org.agrona.CloseHelper;
@@ -26,19 +27,9 @@ public final class KeyLink
     /** A start or restart is no reason for a warning. The alert for a member that is down waits as long. */
     private static final long PATIENCE_NS = SECONDS.toNanos(60);
 
-    /** Learns why a member gives no keys. Called by the keyring's threads. */
-    public interface Listener
-    {
-        /**
-         * @param problem   null if there are keys now.
-         * @param isLasting false while the member may only be restarting.
-         */
-        void onAsked(InetSocketAddress address, String problem, boolean isLasting);
-    }
-
     private final Keyring keyring;
     private final boolean isPlainAllowed;
-    private final Listener listener;
+    private final Map<InetSocketAddress, String> problems;
     private volatile Partner partner;
     private volatile long heardNs = System.nanoTime();
     /** Hands the fields below from the driver's thread to the asking one, and back. */
@@ -48,12 +39,15 @@ public final class KeyLink
     private long failingSinceNs;
     private boolean isFailing;
 
-    /** @param isPlainAllowed whether to give up a silent member that gives no keys, since it may now be without any. */
-    public KeyLink(final Keyring keyring, final boolean isPlainAllowed, final Listener listener)
+    /**
+     * @param isPlainAllowed whether to give up a silent member that gives no keys, since it may now be without any.
+     * @param problems       in which the keyring's threads keep why the member gives no keys.
+     */
+    public KeyLink(final Keyring keyring, final boolean isPlainAllowed, final Map<InetSocketAddress, String> problems)
     {
         this.keyring = keyring;
         this.isPlainAllowed = isPlainAllowed;
-        this.listener = listener;
+        this.problems = problems;
     }
 
     /** Null if no member has given keys, or it is a member no longer. */
@@ -113,7 +107,7 @@ public final class KeyLink
             agreedRound = round;
             isFailing = false;
             pauseNs = CONNECT_PAUSE_NS;
-            listener.onAsked(address, null, false);
+            problems.remove(address);
         }
         catch (final IOException | GeneralSecurityException | RuntimeException ex)
         {
@@ -139,9 +133,16 @@ public final class KeyLink
         {
             partner = null;
         }
-        final String hint = isConnected ? "Its log may say more" : "It may be down, or without security";
-        listener.onAsked(address, "no keys from " + address.getHostString() + ":" + address.getPort() + " (TCP): " +
-            Agreement.reasonOf(failure) + ". " + hint,
-            isConnected && !Agreement.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS);
+        final String problem = "no keys from " + address.getHostString() + ":" + address.getPort() + " (TCP): " +
+            Agreement.reasonOf(failure) +
+            (isConnected ? ". Its log may say more" : ". It may be down, or without security");
+        problems.put(address, problem);
+        final boolean isLasting = isConnected && !Agreement.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS;
+        // A client does without a silent member, and so does a switch to or from security. But keys in use will end.
+        final boolean isInUse = null != partner() && askedNs - heardNs <= SILENCE_NS;
+        if (isLasting && (isInUse || keyring.isMember() && !isPlainAllowed))
+        {
+            keyring.warn(problem);
+        }
     }
 }

@@ -78,7 +78,7 @@ public final class Keyring implements AutoCloseable
         this.partnerLimit = partnerLimit;
         this.renewalNs = renewalNs;
         this.errors = errors;
-        credentials = Credentials.load(directory, partnerLimit > 0);
+        credentials = Credentials.load(directory, isMember());
         final ThreadFactory threads = Thread.ofPlatform().name("ukehi-keys-", 1).daemon().factory();
         workers = Executors.newCachedThreadPool(threads);
         timer = new ScheduledThreadPoolExecutor(1, threads);
@@ -93,6 +93,12 @@ public final class Keyring implements AutoCloseable
                 warn("in " + directory + ", " + credentials + ": renew it");
             }
         });
+    }
+
+    /** Whether this process is a member. */
+    public boolean isMember()
+    {
+        return partnerLimit > 0;
     }
 
     /** Runs a task now and at an interval, until the end. */
@@ -214,7 +220,7 @@ public final class Keyring implements AutoCloseable
             partners.values().stream().filter(known -> known.name.equals(identity.name()))
                 .forEach(known -> known.isInDoubt = true);
         }
-        if (partnerLimit > 0 && partners.size() >= partnerLimit)
+        if (isMember() && partners.size() >= partnerLimit)
         {
             // One certificate can claim any number of processes, so the name with the most gives way.
             partners.values().stream().collect(Collectors.groupingBy(known -> known.name)).values().stream()
@@ -294,7 +300,7 @@ public final class Keyring implements AutoCloseable
                 final Credentials next = new Credentials(texts);
                 final boolean isOnlyRoles = texts.certificate().equals(credentials.texts.certificate()) &&
                     texts.authorities().equals(credentials.texts.authorities());
-                replace(isOnlyRoles ? next : next.check(partnerLimit > 0));
+                replace(isOnlyRoles ? next : next.check(isMember()));
             }
             hasReadFailed = false;
         }

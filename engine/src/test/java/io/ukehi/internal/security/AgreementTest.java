@@ -28,9 +28,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
@@ -52,7 +52,7 @@ class AgreementTest
     Path directory;
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> parts = new ArrayList<>();
-    private final BlockingQueue<Boolean> outcomes = new LinkedBlockingQueue<>();
+    private final Map<InetSocketAddress, String> problems = new ConcurrentHashMap<>();
     private Pki pki;
     private Keyring member;
     private Keyring client;
@@ -67,7 +67,7 @@ class AgreementTest
         member = keyring(pki.issue("host1", Role.MEMBER), 3);
         client = keyring(pki.issue("shop", Role.WRITE), 0);
         port = listen(member);
-        link = new KeyLink(client, false, (address, problem, isLasting) -> outcomes.add(isLasting));
+        link = new KeyLink(member, false, problems);
         beganNs = System.nanoTime();
     }
 
@@ -202,11 +202,11 @@ class AgreementTest
     }
 
     @Test
-    void shouldCallItLastingOnlyAfterAMinuteWhenAMemberIsDownOrEndsTheConnection() throws Exception
+    void shouldWarnOnlyAfterAMinuteWhenAMemberIsDownOrEndsTheConnection() throws Exception
     {
         port.close();
-        assertFalse(isLasting(0));
-        assertFalse(isLasting(30));
+        assertFalse(hasWarnedAt(0));
+        assertFalse(hasWarnedAt(30));
         try (ServerSocket ending = new ServerSocket(port.address().getPort(), 1, port.address().getAddress()))
         {
             client.workers.submit(() ->
@@ -216,29 +216,42 @@ class AgreementTest
                     ending.accept().close();
                 }
             });
-            assertFalse(isLasting(40));
+            assertFalse(hasWarnedAt(40));
         }
-        assertTrue(isLasting(61));
+        assertTrue(hasWarnedAt(61));
     }
 
     @Test
     void shouldForgetFailuresWhenTheMemberAnswersWithItsOldKeys() throws Exception
     {
-        assertFalse(isLasting(0));
+        assertFalse(hasWarnedAt(0));
         assertNotNull(link.partner());
         port.close();
-        assertFalse(isLasting(10));
+        assertFalse(hasWarnedAt(10));
         link.onHeard(at(70));
-        await(() -> !link.isAsking);
         link.onSend(port.address(), at(70));
-        assertFalse(isLasting(80));
+        assertFalse(hasWarnedAt(80));
+        assertEquals(1, problems.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldWarnAClientOnlyOfAMemberThatStillAnswersWhenKeysCannotBeRenewed(final boolean isAnswering)
+    {
+        link = new KeyLink(client, false, problems);
+        assertFalse(hasWarnedAt(0));
+        port.close();
+        client.round.incrementAndGet();
+        assertFalse(hasWarnedAt(10));
+        link.onHeard(at(isAnswering ? 80 : 10));
+        assertEquals(isAnswering, hasWarnedAt(80));
     }
 
     @Test
-    void shouldCallItLastingAtOnceWhenAMemberIsRefused() throws Exception
+    void shouldWarnAtOnceWhenAMemberIsRefused() throws Exception
     {
         port = listen(keyring(new Pki(directory.resolve("other")).issue("host2", Role.MEMBER), 3));
-        assertTrue(isLasting(0));
+        assertTrue(hasWarnedAt(0));
     }
 
     private long at(final int seconds)
@@ -246,12 +259,12 @@ class AgreementTest
         return beganNs + TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** Lets the client ask the port at a time after the test's beginning. */
-    private boolean isLasting(final int seconds) throws InterruptedException
+    /** Lets the link ask the port at a time after the test's beginning. */
+    private boolean hasWarnedAt(final int seconds)
     {
-        await(() -> !link.isAsking);
         link.onSend(port.address(), at(seconds));
-        return outcomes.poll(10, TimeUnit.SECONDS);
+        await(() -> !link.isAsking);
+        return warnings.stream().anyMatch(warning -> warning.startsWith("no keys from"));
     }
 
     @Test
