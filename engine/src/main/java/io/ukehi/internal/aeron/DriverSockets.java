@@ -296,6 +296,12 @@ public final class DriverSockets
         return statusMessages.isLeftOut(sessionId, streamId, position / stepLength, windowLength ^ flags, nowNs);
     }
 
+    /** If the SETUP is lost, the receiver asks again at the next heartbeat. So that one is not left out. */
+    void onSetupRequest(final int sessionId, final int streamId)
+    {
+        heartbeats.forget(keyOf(sessionId, streamId));
+    }
+
     /** A publication looks for its receiver, perhaps that of a node that has just started. */
     void onSetup()
     {

@@ -55,6 +55,11 @@ final class Repetitions
         return false;
     }
 
+    void forget(final long stream)
+    {
+        byStream.remove(stream);
+    }
+
     /** Somebody has come, who knows nothing yet: all is said again. Also forgets the streams that have ended. */
     void clear()
     {

@@ -32,6 +32,7 @@ final class SendEndpoint extends SendChannelEndpoint
     private final DriverSockets sockets;
     private final CachedNanoClock clock;
     private final ReadPace pace;
+    private final DataHeaderFlyweight heartbeat = new DataHeaderFlyweight();
     /** Null if each datagram takes a system call of its own. */
     private GatheringSocket gathering;
     /** Null with security off. */
@@ -116,15 +117,12 @@ final class SendEndpoint extends SendChannelEndpoint
     /** Whether a publication's heartbeat, a frame without a length, need not be sent. */
     private boolean isLeftOut(final ByteBuffer buffer)
     {
-        final int at = buffer.position();
-        // Only compared with those before, so the order of the bytes does not matter.
-        final long termId = buffer.getInt(at + DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
-        final int termOffset = buffer.getInt(at + DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET);
+        heartbeat.wrap(buffer, buffer.position(), DataHeaderFlyweight.HEADER_LENGTH);
         return sockets.onHeartbeat(
-            buffer.getInt(at + DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET),
-            buffer.getInt(at + DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET),
-            termId << Integer.SIZE | termOffset & 0xFFFF_FFFFL,
-            buffer.get(at + HeaderFlyweight.FLAGS_FIELD_OFFSET),
+            heartbeat.sessionId(),
+            heartbeat.streamId(),
+            (long)heartbeat.termId() << Integer.SIZE | heartbeat.termOffset() & 0xFFFF_FFFFL,
+            heartbeat.flags(),
             clock.nanoTime());
     }
 
@@ -139,8 +137,7 @@ final class SendEndpoint extends SendChannelEndpoint
         sockets.onStream(message.streamId());
         if (0 != (message.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG))
         {
-            // If the SETUP is lost, the receiver asks again at the next heartbeat.
-            sockets.onSetup();
+            sockets.onSetupRequest(message.sessionId(), message.streamId());
         }
         super.onStatusMessage(message, buffer, length, from, conductor);
     }
