@@ -511,6 +511,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     @Override
     public void onClose()
     {
+        isUsable = false;
+        sessionCount = 0;
         if (!parts.aeron.isClosed())
         {
             sessions.forEach(GatewaySession::release);

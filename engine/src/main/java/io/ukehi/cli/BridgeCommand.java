@@ -53,8 +53,9 @@ final class BridgeCommand
     static final class Gateway implements Callable<Integer>
     {
         private static final int REPORT_INTERVAL_MS = 100;
-        private static final String ADVICE = ", and finds no leader. -e takes the client ports, the last of " +
-            "ID=HOST:PEERPORT:CLIENTPORT; \"ukehi status\" with the same -e shows who answers";
+        private static final String ADVICE = ", and finds no leader. \"ukehi status\" with the same -e shows who " +
+            "answers";
+        private static final String PORTS = ". -e takes the client ports, the last of ID=HOST:PEERPORT:CLIENTPORT";
 
         @Mixin
         private ClusterOptions cluster;
@@ -76,14 +77,19 @@ final class BridgeCommand
                 ClusterGateway gateway = ClusterGateway.launch(GatewaySettings.of(ingress, member), client))
             {
                 String told = "";
+                String advice = ADVICE + PORTS;
                 long attachedNs = System.nanoTime();
                 do
                 {
-                    attachedNs = gateway.isAttached() ? System.nanoTime() : attachedNs;
+                    if (gateway.isAttached())
+                    {
+                        attachedNs = System.nanoTime();
+                        advice = ADVICE;
+                    }
                     final boolean isLate = System.nanoTime() - attachedNs > cluster.timeoutNs();
                     final String now = gateway.isAttached() ?
                         "the gateway serves " + gateway.sessionCount() + " clients at " + ingress :
-                        "the gateway waits for the cluster at " + client.endpoints() + (isLate ? ADVICE : "");
+                        "the gateway waits for the cluster at " + client.endpoints() + (isLate ? advice : "");
                     if (!now.equals(told) && null == gateway.failure())
                     {
                         System.out.println(EventLine.of(isLate ? EventLine.Level.WARN : EventLine.Level.INFO, now));

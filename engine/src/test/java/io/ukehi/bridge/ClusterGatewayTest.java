@@ -219,6 +219,9 @@ class ClusterGatewayTest
         echo(cluster.connect(cluster.toGateway()), "echo at the first");
         echo(client, "echo 2");
         assertEquals(List.of("new leader 1", "echo 1", "echo 2"), client.received);
+        first.close();
+        assertFalse(first.isAttached());
+        assertEquals(0, first.sessionCount());
     }
 
     @Test
