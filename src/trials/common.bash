@@ -3,6 +3,7 @@
 #   PORT      the first of the 200 UDP ports that the members use (25000)
 #   LOGS=1    prints the end of what the members said
 set -u
+arguments=("$@")
 trials=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "${CHECKOUT:-$trials/../..}" && pwd) || exit 2
 jar=$(ls "$tree"/engine/target/ukehi-engine-*.jar 2> /dev/null | grep -v -E 'tests|sources|javadoc' | head -n 1)
@@ -83,8 +84,10 @@ judge()
 # Runs the trial with file systems of its own, so that it can mount what it needs: mounts "$0" [OPTION of unshare...]
 mounts()
 {
-    [ -z "${OWN_MOUNTS:-}" ] || return 0
-    OWN_MOUNTS=1 CHECKOUT=$tree unshare --mount "${@:2}" "$trials/${1##*/}"
+    # The variable names the one process that unshare has started, so an inherited one does not count.
+    [ "${OWN_MOUNTS:-}" != "of $$" ] || return 0
+    CHECKOUT=$tree unshare --mount "${@:2}" sh -c 'export OWN_MOUNTS="of $$"; exec "$@"' sh \
+        "$trials/${1##*/}" "${arguments[@]}"
     failed=$?
     exit
 }
@@ -133,6 +136,8 @@ no_election() { if [ "${1:-none}" = "$(last_term)" ]; then good "no election"; e
 
 finish()
 {
+    # A trial that cannot run ends with 2.
+    [ $? != 2 ] || failed=2
     if [ "${#pids[@]}" -gt 0 ]; then
         kill "${pids[@]}" 2> /dev/null
         { sleep 10; kill -KILL "${pids[@]}"; } > /dev/null 2>&1 &

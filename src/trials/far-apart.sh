@@ -7,13 +7,13 @@
 #
 # RATE is what each host can send, in Mbit/s (1000). LOSS is for "speed", in packets of a million (0).
 
-# The hosts end with the trial's own mounts, and nothing else on the machine sees them.
-[ -n "${OWN_MOUNTS:-}" ] || OWN_MOUNTS=1 exec unshare --mount --net bash "$0" "$@"
 . "$(dirname "$0")/common.bash"
+# The hosts end with the trial's own mounts, and nothing else on the machine sees them.
+mounts "$0" --net
 unset UKEHI_DRIVER_MODE UKEHI_IDLE_STRATEGY UKEHI_ELECTION_TIMEOUT_MIN UKEHI_ELECTION_TIMEOUT_MAX
 RATE=${RATE:-1000}
-mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && ip link set lo up &&
-    cc -O2 -o far-network "$trials/far-network.c" || { failed=2; exit; }
+mkdir -p /run/netns && mount -t tmpfs tmpfs /run/netns && ip link set lo up || exit 2
+cc -O2 -o far-network "$trials/far-network.c" || exit 2
 declare -A inputs
 
 now_ms() { date +%s%3N; }
