@@ -231,6 +231,14 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return sleepNs;
     }
 
+    /** Whether an entry waits for this node's disk, or at a leader for its followers. */
+    boolean isUnderWay()
+    {
+        final Raft raft = replica.raft();
+        final RaftLog log = replica.log();
+        return log.lastIndex() > (Role.LEADER == raft.role() ? raft.commitIndex() : log.durableIndex());
+    }
+
     /** Before the agent starts: called when the node has rested and has something to do again. */
     void onBusy(final Runnable newListener)
     {

@@ -331,7 +331,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
         final IdleStrategy sleeping =
             driver.newIdle(MAX_SLEEP_NS, () -> agent.patienceNs(MAX_SLEEP_NS), () -> aeron.gateway().isBusy(), named);
-        return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, clock) : sleeping;
+        return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, () -> agent.isUnderWay(), clock) : sleeping;
     }
 
     /** Wakes the duty cycle. Any thread, after it has handed over work. */

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,6 +11,9 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * It polls only while the pauses between work are short, so heartbeats alone cause no polling. It takes a break from
  * polling if that has found nothing several times in a row.
+ * <p>
+ * It also polls while a command waits for the disk or for followers, if commands are usually done within a millisecond.
+ * That work is sure to come. With a slow disk or far members, waking the thread is a small part of a command's time.
  * <p>
  * It yields between two polls, because the thread that it waits for may need this processor. A thread that does not
  * yield in turn, such as the JVM's compiler, then keeps the processor for milliseconds. That also causes a break,
@@ -21,6 +25,9 @@ final class PollFirst implements IdleStrategy
 {
     /** Longest time of polling after work. */
     static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /** Longest time of polling for one command, and the longest mean time of commands for which it polls. */
+    static final long COMMAND_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** A longer yield has lost the processor to a thread that keeps it. */
     static final long LONG_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -41,11 +48,15 @@ final class PollFirst implements IdleStrategy
     /** So some fifteen short pauses start the polling, however long the node was idle before. */
     private static final long MAX_MEAN_PAUSE_NS = 10 * POLL_NS;
 
-    /** The latest pause counts in the mean as one of so many. */
+    /** A longer command counts as this, so that one hiccup of the disk does not end the polling. */
+    private static final long MAX_COMMAND_NS = 2 * COMMAND_NS;
+
+    /** The latest pause or command counts in its mean as one of so many. */
     private static final int MEAN_COUNT = 8;
 
     private final IdleStrategy sleeping;
     private final Runnable yielding;
+    private final BooleanSupplier isUnderWay;
     private final NanoClock clock;
     private boolean isPausing;
     private long pauseBeganNs;
@@ -56,15 +67,22 @@ final class PollFirst implements IdleStrategy
     private boolean isPolling;
     private boolean hasPolled;
     private int missCount;
+    /** Commands that overlap count as one. */
+    private boolean isInCommand;
+    private long commandBeganNs;
+    private long meanCommandNs = MAX_COMMAND_NS;
 
     /**
-     * @param sleeping waits when this strategy does not poll.
-     * @param yielding lets other threads run between two polls.
+     * @param sleeping   waits when this strategy does not poll.
+     * @param yielding   lets other threads run between two polls.
+     * @param isUnderWay whether a command waits for the disk or for followers.
      */
-    PollFirst(final IdleStrategy sleeping, final Runnable yielding, final NanoClock clock)
+    PollFirst(
+        final IdleStrategy sleeping, final Runnable yielding, final BooleanSupplier isUnderWay, final NanoClock clock)
     {
         this.sleeping = sleeping;
         this.yielding = yielding;
+        this.isUnderWay = isUnderWay;
         this.clock = clock;
         breakEndNs = clock.nanoTime();
     }
@@ -88,10 +106,11 @@ final class PollFirst implements IdleStrategy
         final long nowNs = clock.nanoTime();
         if (!isPausing)
         {
-            isPausing = true;
-            pauseBeganNs = nowNs;
+            beginPause(nowNs);
         }
-        isPolling = meanPauseNs <= SHORT_PAUSE_NS && nowNs - pauseBeganNs < POLL_NS && nowNs - breakEndNs >= 0;
+        final boolean isBusy = meanPauseNs <= SHORT_PAUSE_NS && nowNs - pauseBeganNs < POLL_NS;
+        final boolean isEndNear = isInCommand && meanCommandNs <= COMMAND_NS && nowNs - commandBeganNs < COMMAND_NS;
+        isPolling = (isBusy || isEndNear) && nowNs - breakEndNs >= 0;
         if (!isPolling)
         {
             sleeping.idle();
@@ -115,6 +134,22 @@ final class PollFirst implements IdleStrategy
             endPause(clock.nanoTime());
         }
         sleeping.reset();
+    }
+
+    private void beginPause(final long nowNs)
+    {
+        isPausing = true;
+        pauseBeganNs = nowNs;
+        final boolean wasInCommand = isInCommand;
+        isInCommand = isUnderWay.getAsBoolean();
+        if (isInCommand && !wasInCommand)
+        {
+            commandBeganNs = nowNs;
+        }
+        else if (wasInCommand && !isInCommand)
+        {
+            meanCommandNs += (Math.min(nowNs - commandBeganNs, MAX_COMMAND_NS) - meanCommandNs) / MEAN_COUNT;
+        }
     }
 
     private void endPause(final long nowNs)

@@ -111,8 +111,8 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
             return new ThreadLayout(true, false, has +
                 "it normally sleeps as soon as it has no work, because polling needs " + needed);
         }
-        return new ThreadLayout(true, true, has + "under load it normally polls for " +
-            TimeUnit.NANOSECONDS.toMicros(PollFirst.POLL_NS) + " us before it sleeps (" + IDLE_STRATEGY_PROP_NAME +
+        return new ThreadLayout(true, true, has + "under load it normally polls for up to " +
+            TimeUnit.NANOSECONDS.toMillis(PollFirst.COMMAND_NS) + " ms before it sleeps (" + IDLE_STRATEGY_PROP_NAME +
             "=WAIT sleeps at once)");
     }
 }

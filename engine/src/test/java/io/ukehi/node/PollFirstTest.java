@@ -11,6 +11,7 @@ class PollFirstTest
 {
     private static final long YIELD_NS = 10_000;
     private static final long SHORT_PAUSE_NS = 5 * YIELD_NS;
+    private static final long FORCE_NS = 400_000;
     private static final long HEARTBEAT_NS = 75_000_000;
 
     private final CachedNanoClock clock = new CachedNanoClock();
@@ -19,7 +20,8 @@ class PollFirstTest
     private long polledNs;
     private int sleepCount;
     private int resetCount;
-    private final IdleStrategy idle = new PollFirst(new Sleeping(), this::onYield, clock);
+    private boolean isUnderWay;
+    private final IdleStrategy idle = new PollFirst(new Sleeping(), this::onYield, () -> isUnderWay, clock);
 
     @Test
     void shouldNotSleepWhenWorkKeepsComingSoon()
@@ -102,6 +104,62 @@ class PollFirstTest
         sleepCount = 0;
         pauses(100, SHORT_PAUSE_NS);
         assertEquals(0, sleepCount);
+    }
+
+    @Test
+    void shouldPollForAQuickCommandButNotBetweenRareOnes()
+    {
+        commands(20, FORCE_NS);
+        polledNs = 0;
+        sleepCount = 0;
+
+        commands(100, FORCE_NS);
+        assertEquals(100 * (FORCE_NS + SHORT_PAUSE_NS), polledNs);
+        assertEquals(100, sleepCount);
+    }
+
+    @Test
+    void shouldNotPollForCommandsWhenTheDiskIsSlow()
+    {
+        commands(100, PollFirst.COMMAND_NS);
+        assertEquals(0, polledNs);
+    }
+
+    @Test
+    void shouldGoOnPollingForCommandsWhenOneWasSlow()
+    {
+        commands(20, FORCE_NS);
+        polledNs = 0;
+        commands(1, HEARTBEAT_NS);
+        assertEquals(PollFirst.COMMAND_NS, polledNs);
+
+        polledNs = 0;
+        commands(1, FORCE_NS);
+        assertEquals(FORCE_NS + SHORT_PAUSE_NS, polledNs);
+    }
+
+    /** As a leader with far followers, or one without a majority. */
+    @Test
+    void shouldStopPollingForCommandsWhenOneIsAlwaysUnderWay()
+    {
+        commands(20, FORCE_NS);
+        polledNs = 0;
+        isUnderWay = true;
+        pauses(1000, FORCE_NS);
+        assertEquals(PollFirst.COMMAND_NS, polledNs);
+    }
+
+    /** A leader that waits for its disk, for a follower, and then long for the next command. */
+    private void commands(final int count, final long forceNs)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            isUnderWay = true;
+            pauses(1, forceNs);
+            pauses(1, SHORT_PAUSE_NS);
+            isUnderWay = false;
+            pauses(1, HEARTBEAT_NS);
+        }
     }
 
     private void becomeBusy()
