@@ -12,8 +12,9 @@ import org.agrona.concurrent.NanoClock;
  * It polls only while the pauses between work are short, so heartbeats alone cause no polling. It takes a break from
  * polling if that has found nothing several times in a row.
  * <p>
- * It also polls while a command waits for the disk or for followers, if commands are usually done within a millisecond.
- * That work is sure to come. With a slow disk or far members, waking the thread is a small part of a command's time.
+ * It also polls while a command waits for the disk or for followers, because that work is sure to come. It does so only
+ * if that wait is usually shorter than a millisecond, and the command closely follows the one before. Waking is a small
+ * part of a longer wait, and rare commands would lose the processor too often.
  * <p>
  * It yields between two polls, because the thread that it waits for may need this processor. A thread that does not
  * yield in turn, such as the JVM's compiler, then keeps the processor for milliseconds. That also causes a break,
@@ -26,7 +27,7 @@ final class PollFirst implements IdleStrategy
     /** Longest time of polling after work. */
     static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** Longest time of polling for one command, and the longest mean time of commands for which it polls. */
+    /** Longest polling for a command, longest mean wait of such commands, and longest gap before one. */
     static final long COMMAND_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** A longer yield has lost the processor to a thread that keeps it. */
@@ -69,7 +70,9 @@ final class PollFirst implements IdleStrategy
     private int missCount;
     /** Commands that overlap count as one. */
     private boolean isInCommand;
+    private boolean isCommandClose;
     private long commandBeganNs;
+    private long commandEndedNs;
     private long meanCommandNs = MAX_COMMAND_NS;
 
     /**
@@ -85,6 +88,7 @@ final class PollFirst implements IdleStrategy
         this.isUnderWay = isUnderWay;
         this.clock = clock;
         breakEndNs = clock.nanoTime();
+        commandEndedNs = breakEndNs;
     }
 
     @Override
@@ -109,7 +113,8 @@ final class PollFirst implements IdleStrategy
             beginPause(nowNs);
         }
         final boolean isBusy = meanPauseNs <= SHORT_PAUSE_NS && nowNs - pauseBeganNs < POLL_NS;
-        final boolean isEndNear = isInCommand && meanCommandNs <= COMMAND_NS && nowNs - commandBeganNs < COMMAND_NS;
+        final boolean isEndNear =
+            isInCommand && isCommandClose && meanCommandNs <= COMMAND_NS && nowNs - commandBeganNs < COMMAND_NS;
         isPolling = (isBusy || isEndNear) && nowNs - breakEndNs >= 0;
         if (!isPolling)
         {
@@ -145,9 +150,11 @@ final class PollFirst implements IdleStrategy
         if (isInCommand && !wasInCommand)
         {
             commandBeganNs = nowNs;
+            isCommandClose = nowNs - commandEndedNs <= COMMAND_NS;
         }
         else if (wasInCommand && !isInCommand)
         {
+            commandEndedNs = nowNs;
             meanCommandNs += (Math.min(nowNs - commandBeganNs, MAX_COMMAND_NS) - meanCommandNs) / MEAN_COUNT;
         }
     }

@@ -107,7 +107,7 @@ class PollFirstTest
     }
 
     @Test
-    void shouldPollForAQuickCommandButNotBetweenRareOnes()
+    void shouldPollForQuickCommandsButNotBetweenThem()
     {
         commands(20, FORCE_NS);
         polledNs = 0;
@@ -119,8 +119,22 @@ class PollFirstTest
     }
 
     @Test
-    void shouldNotPollForCommandsWhenTheDiskIsSlow()
+    void shouldNotPollForRareCommands()
     {
+        for (int i = 0; i < 100; i++)
+        {
+            commands(1, FORCE_NS);
+            pauses(1, HEARTBEAT_NS);
+        }
+        assertEquals(0, polledNs);
+    }
+
+    @Test
+    void shouldStopPollingForCommandsWhenTheDiskHasBecomeSlow()
+    {
+        commands(20, FORCE_NS);
+        commands(10, 2 * PollFirst.COMMAND_NS);
+        polledNs = 0;
         commands(100, PollFirst.COMMAND_NS);
         assertEquals(0, polledNs);
     }
@@ -149,7 +163,7 @@ class PollFirstTest
         assertEquals(PollFirst.COMMAND_NS, polledNs);
     }
 
-    /** A leader that waits for its disk, for a follower, and then long for the next command. */
+    /** A leader that waits for its disk, for a follower, and then for the next command. */
     private void commands(final int count, final long forceNs)
     {
         for (int i = 0; i < count; i++)
@@ -158,7 +172,7 @@ class PollFirstTest
             pauses(1, forceNs);
             pauses(1, SHORT_PAUSE_NS);
             isUnderWay = false;
-            pauses(1, HEARTBEAT_NS);
+            pauses(1, PollFirst.COMMAND_NS);
         }
     }
 
