@@ -136,8 +136,12 @@ no_election() { if [ "${1:-none}" = "$(last_term)" ]; then good "no election"; e
 
 finish()
 {
-    # A trial that cannot run ends with 2.
-    [ $? != 2 ] || failed=2
+    # A trial that cannot run ends with 2. One that the shell has aborted is not good either.
+    case $? in
+        0) ;;
+        2) failed=2 ;;
+        *) failed=1 ;;
+    esac
     if [ "${#pids[@]}" -gt 0 ]; then
         kill "${pids[@]}" 2> /dev/null
         { sleep 10; kill -KILL "${pids[@]}"; } > /dev/null 2>&1 &
