@@ -18,5 +18,5 @@ for signal in TERM KILL; do
     else
         bad "SIG$signal: the command goes on beside that of the next holder"
     fi
-    kill "$(cat pid)" 2> /dev/null
+    kill "$(cat pid)" 2> /dev/null || true
 done
