@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.FreePorts;
 import io.ukehi.node.NodeContext.Idle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,32 @@ class ThreadLayoutTest
     {
         assertEquals(ThreadLayout.wholeProcessors() > 1, pollsFirst(new NodeContext()));
         assertFalse(pollsFirst(new NodeContext().idle(Idle.WAIT)));
+    }
+
+    @Test
+    void shouldSayThatACommandIsUnderWayUntilItIsCommitted()
+    {
+        final int[] ports = FreePorts.draw(2);
+        final NodeContext context = new NodeContext().members("1=localhost:" + ports[0] + ":" + ports[1])
+            .memberId(1).useAgentInvoker(true).dataDirectoryName(directory.toString())
+            .stateMachine((header, in, at, length, reply) -> {});
+        final NodeParts parts = new NodeParts(context.conclude(), null);
+        try (UkehiNode node = new UkehiNode(context, parts.launch()))
+        {
+            // The flusher may finish a command within one cycle, but not all of them.
+            boolean wasUnderWay = false;
+            for (int i = 0; i < 100; i++)
+            {
+                final CompletableFuture<CommandResult> result = node.submit(new byte[1]);
+                while (!result.isDone())
+                {
+                    node.invoke();
+                    wasUnderWay |= parts.agent.isUnderWay();
+                }
+                assertFalse(parts.agent.isUnderWay());
+            }
+            assertTrue(wasUnderWay);
+        }
     }
 
     private boolean pollsFirst(final NodeContext context)
