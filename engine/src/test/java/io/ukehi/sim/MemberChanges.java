@@ -176,7 +176,7 @@ final class MemberChanges
         checkSnapshot(node);
     }
 
-    /** Whoever starts from a snapshot, or is sent it, has no other word of who the members were. */
+    /** A node that starts from a snapshot, or receives one, learns the members only from it. */
     private void checkSnapshot(final SimNode node)
     {
         final long index = node.snapshotIndex();
