@@ -6,7 +6,7 @@
   without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="5" semanticVersion="1.4"
+                   package="io.ukehi.codecs.client" id="2" version="6" semanticVersion="1.5"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -140,6 +140,7 @@
         <field name="code" id="10" type="ConnectCode"/>
         <field name="identity" id="11" type="Identity" sinceVersion="2"/>
         <field name="groupCount" id="12" type="GroupCount" sinceVersion="5"/>
+        <field name="foreignMembers" id="13" type="int32" sinceVersion="6" description="How many of its members the node has heard from another cluster, as after another site has taken over"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord and its bytes; they fill the message after the block">

@@ -61,13 +61,13 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
-        "internal.security", "internal.options", "internal.store");
+        "internal.security", "internal.options", "internal.store", "internal.service");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica");
+        "internal.replica", "internal.service");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
@@ -98,6 +98,8 @@ class ArchitectureTest
             "internal.snapshot internal.raft internal.consensus internal.statemachine " +
             "codecs.client codecs.entry', " +
             "'agrona'",
+        "internal.service,      'raft statemachine internal.aeron internal.raft internal.consensus " +
+            "internal.statemachine internal.replica internal.transport codecs.client', 'agrona'",
         "internal.http,         'codecs.client',                                         'httpserver prometheus'",
         "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
         "internal.options,      'client kv partition internal.http',                     'agrona picocli'",

@@ -214,7 +214,7 @@ public final class AsyncClient implements AutoCloseable
 
     private void wake()
     {
-        core.transport.wake();
+        core.transport.port.wake();
         // With the media driver of another process, the idle strategy parks the thread.
         LockSupport.unpark(thread);
     }

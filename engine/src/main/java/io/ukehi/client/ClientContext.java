@@ -6,9 +6,10 @@ import io.ukehi.internal.Setting;
 import io.ukehi.internal.SettingList;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.client.AeronClientPort;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;
-import io.ukehi.internal.client.ClientTransport;
+import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
@@ -49,6 +50,7 @@ public final class ClientContext
     static
     {
         ContextAccess.linkSettings = ctx -> ((ClientContext)ctx).linkSettings();
+        ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -404,6 +406,7 @@ public final class ClientContext
     }
 
     final Settings settings;
+    private ClientPort.Factory ports = AeronClientPort::new;
     private Aeron aeron;
     private ErrorHandler errorHandler;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -488,7 +491,7 @@ public final class ClientContext
     {
         final boolean hasDirectory = !Strings.isEmpty(aeronDirectoryName());
         needsOwnDriver = !settings.isSet(EMBEDDED_DRIVER) && null == aeron && !hasDirectory && !usesIpc() &&
-            (useDriverInvoker() || isSecured() || !ClientTransport.hasStandardDriver());
+            (useDriverInvoker() || isSecured() || !AeronClientPort.hasStandardDriver());
         settings.check(embeddedDriver() || !useDriverInvoker(), DRIVER_INVOKER,
             "false without " + EMBEDDED_DRIVER_PROP_NAME, problems);
         if (null != aeron)
@@ -536,9 +539,10 @@ public final class ClientContext
 
     LinkSettings linkSettings()
     {
-        return new LinkSettings(aeron, embeddedDriver(), useDriverInvoker(), aeronDirectoryName(), errorHandler,
-            idleStrategy, defaultIdleStrategy != idleStrategy, members, streamGroup(), responseChannel(),
-            responseStreamId(), termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
+        return new LinkSettings(
+            ports, aeron, embeddedDriver(), useDriverInvoker(), aeronDirectoryName(), errorHandler, idleStrategy,
+            defaultIdleStrategy != idleStrategy, members, streamGroup(), responseChannel(), responseStreamId(),
+            termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
     }
 
     /**

@@ -77,7 +77,7 @@ final class ClientCore implements ResponseHandler
         transport = new ClientTransport(ctx.linkSettings(), ctx.clusterId(), ctx.groupId(), stats.dropped, this, nowNs);
         members = transport.members;
         requests = transport.requests;
-        idleStrategy = transport.idleStrategy();
+        idleStrategy = transport.port.idleStrategy();
         try
         {
             leader = new LeaderLink(ctx, transport, stats, nowNs);
@@ -152,7 +152,7 @@ final class ClientCore implements ResponseHandler
     /** Whether the members give this client no session. Then it stops waiting for one, so that it can still read. */
     boolean giveUpIfReadOnly()
     {
-        final boolean isReadOnly = transport.isReadOnly();
+        final boolean isReadOnly = transport.port.isReadOnly();
         if (isReadOnly)
         {
             isSessionWanted = session.isOpen();
@@ -217,10 +217,10 @@ final class ClientCore implements ResponseHandler
         int work = 0;
         try
         {
-            if (!isClosed && !transport.isClosed())
+            if (!isClosed && !transport.port.isClosed())
             {
                 session.checkSilence();
-                work = flush() + transport.poll();
+                work = flush() + transport.port.poll();
                 work += doWork(clock.nanoTime());
             }
             else
@@ -255,7 +255,7 @@ final class ClientCore implements ResponseHandler
             return;
         }
         isCloseAsked = false;
-        if (!isClosed && !transport.isClosed())
+        if (!isClosed && !transport.port.isClosed())
         {
             flush();
             sayGoodbye();
@@ -292,7 +292,7 @@ final class ClientCore implements ResponseHandler
     boolean askAdmin(final Member member, final AdminOperation operation, final int targetId, final String subject)
     {
         adminAnswer = null;
-        return !transport.isClosed() && leader.connect(member, 0) &&
+        return !transport.port.isClosed() && leader.connect(member, 0) &&
             requests.admin(member, ++lastAdminId, operation, targetId, subject);
     }
 
@@ -492,11 +492,16 @@ final class ClientCore implements ResponseHandler
         leader.onClose(image, clock.nanoTime());
     }
 
-    /** Commands wait for the leader to be found again; queries may have gone down with the driver. */
     @Override
-    public void onNewDriver(final long nowNs)
+    public void onNewDriver()
     {
         stats.driversLost++;
+    }
+
+    /** Commands wait for the leader to be found again. The answers to queries went to the old address. */
+    @Override
+    public void onReopened(final long nowNs)
+    {
         leader.reconnect(null, nowNs);
         queries.abandon();
     }

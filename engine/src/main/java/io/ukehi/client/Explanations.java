@@ -100,7 +100,7 @@ final class Explanations
     /** What is known of each member, one line each. */
     static String members(final ClientCore core)
     {
-        final String keys = core.transport.keyProblems();
+        final String keys = core.transport.port.keyProblems();
         return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) +
             (null == keys ? "" : keys);
     }

@@ -134,7 +134,7 @@ public final class UkehiClient implements AutoCloseable
         try
         {
             client.calls.awaitMembers(
-                () -> client.core.isConnected() || client.core.transport.isReadOnly(), ctx.connectTimeoutNs());
+                () -> client.core.isConnected() || client.core.transport.port.isReadOnly(), ctx.connectTimeoutNs());
             client.calls.checkMayWrite();
             return client;
         }
@@ -204,7 +204,7 @@ public final class UkehiClient implements AutoCloseable
         final int count = core.flush();
         if (count > 0)
         {
-            core.transport.send();
+            core.transport.port.send();
         }
         return count;
     }

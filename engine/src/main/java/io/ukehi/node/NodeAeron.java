@@ -8,6 +8,7 @@ import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.FileDescriptors;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.internal.transport.ClientGateway;
@@ -108,7 +109,8 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         gatewayConfig.roomToOpen = descriptors::take;
         try
         {
-            gateway = new ClientGateway(aeron, gatewayConfig, drops, security);
+            gateway = new ClientGateway(
+                new AeronGatewayPort(aeron, gatewayConfig, security), gatewayConfig, drops, security);
         }
         catch (final RuntimeException ex)
         {

@@ -9,8 +9,8 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
-import io.ukehi.internal.replica.ClientPresence;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.DropCounters;
@@ -35,7 +35,6 @@ import org.agrona.concurrent.OffsetEpochNanoClock;
 final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
 {
     private static final int PEER_FRAGMENT_LIMIT = 256;
-    private static final int CLIENT_FRAGMENT_LIMIT = 256;
     private static final int COMMAND_LIMIT = 256;
     private static final long CLOCK_TOLERANCE_MS = 2;
 
@@ -59,7 +58,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final EmbeddedRequests requests;
     final ReplicaEvents events;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
-    private final ClientPresence clientPresence = this::isClientPresent;
     private final CycleTimes times = new CycleTimes();
     /** Questions of other threads. */
     private final ManyToOneConcurrentLinkedQueue<Consumer<Replica>> visitors = new ManyToOneConcurrentLinkedQueue<>();
@@ -104,7 +102,11 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         replica = newReplica;
         peers = aeron.peers();
         gateway = aeron.gateway();
-        clients = new ClientService(replica, aeron, admin, errors);
+        clients = new ClientService(
+            replica,
+            aeron::gateway,
+            (operation, targetId, member, answer) -> admin.ask(operation, targetId, member, answer::accept),
+            errors::count);
     }
 
     @Override
@@ -176,26 +178,24 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             onLinksOpened();
         }
         replica.onCycle(nowNs, epochNs);
-        gateway.onCluster(raft.clusterIdentity(), raft.membersToBegin());
         limitCommands(raft.maxCommandLength());
         workCount += peers.poll(PEER_FRAGMENT_LIMIT);
-        workCount += gateway.poll(clients, CLIENT_FRAGMENT_LIMIT);
+        workCount += clients.poll(nowNs);
         workCount += commands.poll(commandProposer, COMMAND_LIMIT);
         workCount += requests.poll(replica, admin, COMMAND_LIMIT);
         setInterruptAside();
         workCount += admin.doWork(nowNs);
         if (driver.isOpen())
         {
-            workCount += replica.gate().doWork(nowNs, clientPresence);
+            workCount += clients.keepSessions(nowNs);
         }
         workCount += replica.doWork();
         final int backgroundWork = replica.doBackgroundWork();
         hasBackgroundWork = backgroundWork >= 0;
         workCount += Math.max(0, backgroundWork);
         setInterruptAside();
-        workCount += clients.doStreams(nowNs);
         workCount += peers.doWork(nowNs);
-        workCount += gateway.doWork(nowNs);
+        workCount += clients.doWork(nowNs);
         updateCounters();
         admitVisitors();
         if (isResting && !replica.isQuiet())
@@ -257,7 +257,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         if (length != maxCommandLength)
         {
             maxCommandLength = length;
-            gateway.maxCommandLength(length);
             commands.maxCommandLength(length);
         }
     }
@@ -285,7 +284,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         peers = aeron.peers();
         gateway = aeron.gateway();
-        maxCommandLength = 0;
         final Raft raft = replica.raft();
         admin.onConfiguration(raft.configuration(), raft.configurationIndex());
         gateway.onLeader(raft.term(), raft.leaderId(), Role.LEADER == raft.role(), replica.isRecovering());
@@ -377,11 +375,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         return !events.hasKnownLeader && clock.nanoTime() - startNs < FIRST_LEADER_PATIENCE_NS &&
             commands.hasFuture(correlationId);
-    }
-
-    private boolean isClientPresent(final long clientId)
-    {
-        return gateway.isPresent(clientId);
     }
 
     private void fail(final Throwable thrown)

@@ -1,20 +1,17 @@
 package io.ukehi.node;
 
-import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.EventHistory;
 import io.ukehi.internal.EventLine;
-import io.ukehi.internal.Stage;
 import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.service.ClientReplies;
+import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.statemachine.EntryHeader;
-import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.log.StorageException;
 import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
@@ -23,11 +20,10 @@ import org.agrona.DirectBuffer;
  * Passes on what happens in the replica: answers to clients and the embedding program, and news for operators.
  * Duty-cycle thread.
  */
-final class ReplicaEvents implements ReplicaListener
+final class ReplicaEvents extends ClientReplies
 {
     private final int memberId;
     private final NodeDriver driver;
-    private final NodeAeron aeron;
     private final NodeCounters counters;
     private final ErrorLog errors;
     private final EmbeddedCommands commands;
@@ -37,7 +33,6 @@ final class ReplicaEvents implements ReplicaListener
     volatile Configuration configuration = Configuration.NONE;
     private Replica replica;
     private NodeAdmin admin;
-    private Role role = Role.FOLLOWER;
     /** Whether this node has known a leader since its start. */
     boolean hasKnownLeader;
     /** Messages and entries that no correct member sends or writes. */
@@ -47,9 +42,9 @@ final class ReplicaEvents implements ReplicaListener
 
     ReplicaEvents(final NodeParts parts, final int memberId)
     {
+        super(parts.aeron::gateway);
         this.memberId = memberId;
         driver = parts.driver;
-        aeron = parts.aeron;
         counters = parts.counters;
         errors = parts.errors;
         commands = parts.commands;
@@ -60,6 +55,7 @@ final class ReplicaEvents implements ReplicaListener
     /** Sets the parts that need this one themselves. */
     void wire(final Replica newReplica, final NodeAdmin newAdmin)
     {
+        wire(newReplica);
         replica = newReplica;
         admin = newAdmin;
         configuration = replica.raft().configuration();
@@ -69,18 +65,17 @@ final class ReplicaEvents implements ReplicaListener
     public void onRecovered()
     {
         counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica.raft()).value());
-        aeron.gateway().onLeader(replica.raft().term(), RaftListener.NO_LEADER, false, false);
+        super.onRecovered();
     }
 
     @Override
     public void onRoleChange(final Role newRole, final long term, final int leaderId)
     {
-        role = newRole;
         hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
         counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica.raft()).value());
         counters.set(NodeCounters.Kind.TERM, term);
         counters.set(NodeCounters.Kind.LEADER_ID, leaderId);
-        aeron.gateway().onLeader(term, leaderId, Role.LEADER == newRole, false);
+        super.onRoleChange(newRole, term, leaderId);
         events.add(EventLine.Level.INFO, switch (newRole)
         {
             case LEADER -> "leads in term " + term;
@@ -158,13 +153,9 @@ final class ReplicaEvents implements ReplicaListener
                 header.correlationId(), CommandOutcome.COMMITTED, header.index(), header.fencingToken(),
                 reply, offset, length);
         }
-        else if (header.sessionId() > 0 && (isProposedHere || Role.LEADER == role))
+        else
         {
-            Stage.APPLY.mark(header.index());
-            // This leader also answers commands of the one before, if their client is connected here now.
-            aeron.gateway().reply(
-                header.clientId(), header.correlationId(), ReplyCode.COMMITTED, header.index(),
-                header.fencingToken(), reply, offset, length);
+            super.onCommitted(header, reply, offset, length, isProposedHere);
         }
     }
 
@@ -194,7 +185,7 @@ final class ReplicaEvents implements ReplicaListener
         }
         else
         {
-            aeron.gateway().queryReply(sessionId, correlationId, code, index, reply, offset, length);
+            super.onQuery(sessionId, correlationId, code, index, reply, offset, length);
         }
     }
 
@@ -212,63 +203,5 @@ final class ReplicaEvents implements ReplicaListener
     public void onMalformed(final long index, final long term, final int payloadLength)
     {
         refusedCount++;
-    }
-
-    @Override
-    public void onSessionOpened(final long clientId, final SessionState session)
-    {
-        if (Role.LEADER == role)
-        {
-            if (null == session)
-            {
-                aeron.gateway().sessionOpened(clientId, 0, 0, ConnectCode.SESSION_LIMIT, 0);
-            }
-            else
-            {
-                aeron.gateway().sessionOpened(
-                    clientId, session.id(), session.replyLimit(), ConnectCode.OK, session.timeoutNs());
-            }
-        }
-    }
-
-    @Override
-    public void onSessionClosed(final SessionState session, final boolean isExpired)
-    {
-        if (Role.LEADER == role && isExpired)
-        {
-            aeron.gateway().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
-        }
-    }
-
-    @Override
-    public void onShutOut(final SessionState session)
-    {
-        if (Role.LEADER == role)
-        {
-            // Index and token tell the client which replies and messages it can still fetch.
-            aeron.gateway().reply(session.clientId(), 0, ReplyCode.SESSION_LOST, session.lastSequence() + 1,
-                replica.pushes().lastOfSession(session.id()), session.replyBuffer(), 0, 0);
-        }
-    }
-
-    @Override
-    public void onRepeated(final SessionState session, final long sequence)
-    {
-        if (Role.LEADER == role)
-        {
-            aeron.gateway().reply(
-                session.clientId(), sequence, ReplyCode.COMMITTED, session.replyIndex(sequence),
-                session.replyToken(sequence), session.replyBuffer(), session.replyOffset(sequence),
-                session.replyLength(sequence));
-        }
-    }
-
-    @Override
-    public void onNotTaken(final SessionState session, final long sequence)
-    {
-        if (Role.LEADER == role)
-        {
-            aeron.gateway().reject(session.clientId(), sequence, ReplyCode.REJECTED_BACK_PRESSURED);
-        }
     }
 }

@@ -104,7 +104,7 @@ public final class LogSubscriber implements AutoCloseable
         {
             throw new IllegalStateException("a listener does not poll");
         }
-        if (isClosed || link.transport.isClosed())
+        if (isClosed || link.transport.port.isClosed())
         {
             throw new UkehiClientException("the subscriber is closed");
         }
@@ -136,7 +136,7 @@ public final class LogSubscriber implements AutoCloseable
      */
     public boolean poll(final LogListener to, final long timeoutNs)
     {
-        final IdleStrategy idleStrategy = link.transport.idleStrategy();
+        final IdleStrategy idleStrategy = link.transport.port.idleStrategy();
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long before = receiver.deliveredCount();
         try

@@ -88,7 +88,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     /** Reads messages, and maintains the connection. Returns work done. */
     int poll()
     {
-        int workCount = transport.poll();
+        int workCount = transport.port.poll();
         final long nowNs = clock.nanoTime();
         servedNs = member.isOpen && isLeaderKnown ? nowNs : servedNs;
         workCount += transport.doWork(!member.isOpen, nowNs);
@@ -137,7 +137,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     }
 
     @Override
-    public void onNewDriver(final long nowNs)
+    public void onReopened(final long nowNs)
     {
         disconnect(nowNs);
     }
@@ -255,7 +255,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     void close()
     {
-        if (!transport.isClosed())
+        if (!transport.port.isClosed())
         {
             disconnect(clock.nanoTime());
         }

@@ -16,6 +16,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.internal.transport.ClientHandler;
@@ -64,7 +65,7 @@ class ClientWithGatewayTest implements IdleStrategy
             port = FreePorts.draw();
             final ClientGatewayConfig config = new ClientGatewayConfig(7, 3, id);
             config.ingressChannel = "aeron:udp?endpoint=localhost:" + port;
-            gateway = new ClientGateway(aeron, config, drops, null);
+            gateway = new ClientGateway(new AeronGatewayPort(aeron, config, null), config, drops, null);
         }
 
         int doWork()

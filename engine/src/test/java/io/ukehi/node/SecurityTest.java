@@ -24,7 +24,9 @@ import io.ukehi.internal.FreePorts;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.security.Pki;
+import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.ClientGateway;
+import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.kv.KvClient;
@@ -315,8 +317,11 @@ class SecurityTest
         own(MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(files).threadingMode(ThreadingMode.SHARED)
             .termBufferSparseFile(true)));
         final Aeron aeron = own(Aeron.connect(new Aeron.Context().aeronDirectoryName(files)));
-        final ClientGateway gateway = own(new ClientGateway(aeron, context.gatewayConfig(), new DropCounters(),
-            own(new DriverSecurity(pki.of("host1").toString(), 1, false, Throwable::printStackTrace))));
+        final DriverSecurity security =
+            own(new DriverSecurity(pki.of("host1").toString(), 1, false, Throwable::printStackTrace));
+        final ClientGatewayConfig config = context.gatewayConfig();
+        final ClientGateway gateway = own(
+            new ClientGateway(new AeronGatewayPort(aeron, config, security), config, new DropCounters(), security));
         final ClientIdentity[] owner = {null};
         final ClientHandler handler = (ClientHandler)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{ClientHandler.class},

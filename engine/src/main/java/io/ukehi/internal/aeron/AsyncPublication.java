@@ -10,17 +10,8 @@ import org.agrona.DirectBuffer;
  * A publication that is opened without waiting: the driver needs many cycles for it, and may refuse. Once it is lost it
  * stays so. Never blocks. Belongs to one thread.
  */
-public final class AsyncPublication implements AutoCloseable
+public final class AsyncPublication implements Outlet
 {
-    /** The message is in the publication. */
-    public static final int SENT = 1;
-
-    /** The message cannot be sent now: the publication is back-pressured or not connected yet. */
-    public static final int LATER = 0;
-
-    /** The message can never be sent: the driver refused the publication, or it has ended. */
-    public static final int LOST = -1;
-
     /** The first retry uses the next term buffer. A second one is needed only in theory. */
     private static final int MAX_ATTEMPTS = 3;
 
@@ -41,12 +32,14 @@ public final class AsyncPublication implements AutoCloseable
         this.registrationId = aeron.asyncAddExclusivePublication(channel, streamId);
     }
 
+    @Override
     public boolean isTo(final String otherChannel, final int otherStreamId)
     {
         return streamId == otherStreamId && channel.equals(otherChannel);
     }
 
     /** Whether the publication can be used. Asks the driver while that is unknown. */
+    @Override
     public boolean isReady()
     {
         if (null == publication && !isLost)
@@ -69,17 +62,19 @@ public final class AsyncPublication implements AutoCloseable
         return null != publication && !isLost;
     }
 
+    @Override
     public boolean isLost()
     {
         return isLost;
     }
 
-    /** Why the driver did not open it; null if it did, or may do so. */
+    @Override
     public RuntimeException refusal()
     {
         return refusal;
     }
 
+    @Override
     public boolean isConnected()
     {
         if (!isReady())
@@ -102,25 +97,19 @@ public final class AsyncPublication implements AutoCloseable
             !publication.isConnected() && !publication.isClosed();
     }
 
-    /** Longest message in bytes that fits in one datagram; 0 while that is unknown. */
+    @Override
     public int maxPayloadLength()
     {
         return isReady() ? publication.maxPayloadLength() : 0;
     }
 
-    /** Longest message in bytes; 0 while that is unknown. */
+    @Override
     public int maxMessageLength()
     {
         return isReady() ? publication.maxMessageLength() : 0;
     }
 
-    /** Sends a message that the terms have room for. Returns {@link #SENT}, {@link #LATER} or {@link #LOST}. */
-    public int offer(final DirectBuffer buffer, final int offset, final int length)
-    {
-        return offer(buffer, offset, length, buffer, offset, 0);
-    }
-
-    /** As above, for a message in two parts. */
+    @Override
     public int offer(
         final DirectBuffer first,
         final int firstOffset,
@@ -145,6 +134,7 @@ public final class AsyncPublication implements AutoCloseable
     }
 
     /** Ends the publication at once. The driver sends no lost message again. */
+    @Override
     public void abandon()
     {
         if (isReady() || null != publication)

@@ -11,6 +11,7 @@ import org.agrona.concurrent.IdleStrategy;
  * group is that of {@link ClientEndpoint#parse(String, int, List)}.
  */
 public record LinkSettings(
+    ClientPort.Factory ports,
     Aeron aeron,
     boolean embeddedDriver,
     boolean isDriverInvoked,

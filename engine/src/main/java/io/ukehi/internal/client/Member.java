@@ -1,11 +1,8 @@
 package io.ukehi.internal.client;
 
-import io.aeron.ChannelUri;
-import io.aeron.CommonContext;
 import io.aeron.Publication;
-import io.aeron.exceptions.AeronException;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.Outlet;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -58,7 +55,7 @@ public final class Member implements AutoCloseable
     String responseChannel;
 
     /** Null until the next attempt. */
-    private AsyncPublication publication;
+    private Outlet publication;
     private long retryAtNs;
     private String refusal;
 
@@ -80,11 +77,11 @@ public final class Member implements AutoCloseable
     }
 
     /** Continues to open the publication. */
-    int doWork(final AeronLink link, final int termLength, final long nowNs)
+    int doWork(final ClientPort port, final long nowNs)
     {
         if (null == publication)
         {
-            return nowNs - retryAtNs < 0 ? 0 : open(link, termLength, nowNs);
+            return nowNs - retryAtNs < 0 ? 0 : open(port, nowNs);
         }
         if (!publication.isReady() && publication.isLost())
         {
@@ -97,19 +94,14 @@ public final class Member implements AutoCloseable
         return 0;
     }
 
-    private int open(final AeronLink link, final int termLength, final long nowNs)
+    private int open(final ClientPort port, final long nowNs)
     {
-        final ChannelUri uri = ChannelUri.parse(endpoint.channel());
-        if (null == uri.get(CommonContext.TERM_LENGTH_PARAM_NAME))
-        {
-            uri.put(CommonContext.TERM_LENGTH_PARAM_NAME, Integer.toString(termLength));
-        }
         try
         {
-            publication = new AsyncPublication(link.aeron(), uri.toString(), endpoint.streamId());
+            publication = port.open(endpoint);
             return 1;
         }
-        catch (final AeronException ex)
+        catch (final RuntimeException ex)
         {
             // Aeron is about to end, because the driver has ended. The owner notices it.
             onRefused(ex, nowNs);
@@ -166,12 +158,12 @@ public final class Member implements AutoCloseable
             return Publication.NOT_CONNECTED;
         }
         final int result = publication.offer(head, 0, headLength, rest, offset, length);
-        if (AsyncPublication.LOST == result)
+        if (Outlet.LOST == result)
         {
             close();
             return Publication.NOT_CONNECTED;
         }
-        return AsyncPublication.SENT == result ? result : Publication.BACK_PRESSURED;
+        return Outlet.SENT == result ? result : Publication.BACK_PRESSURED;
     }
 
     @Override

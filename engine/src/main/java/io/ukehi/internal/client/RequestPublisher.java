@@ -134,7 +134,7 @@ public final class RequestPublisher
         to.wasAsked = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
-            .responseStreamId(transport.responseStreamId)
+            .responseStreamId(transport.port.responseStreamId())
             .endpointCount(endpointCount)
             .responseChannel(channel);
         return send(to, connect.limit()) > 0;
@@ -149,7 +149,7 @@ public final class RequestPublisher
         }
         statusRequest.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(++lastStatusId)
-            .responseStreamId(transport.responseStreamId)
+            .responseStreamId(transport.port.responseStreamId())
             .responseChannel(channel);
         return send(to, statusRequest.limit()) > 0;
     }
@@ -186,7 +186,7 @@ public final class RequestPublisher
     {
         if (result > 0)
         {
-            transport.link.onWork();
+            transport.port.onWork();
         }
         return result;
     }

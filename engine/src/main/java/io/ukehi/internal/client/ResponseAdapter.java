@@ -2,8 +2,6 @@ package io.ukehi.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.aeron.logbuffer.FragmentHandler;
-import io.aeron.logbuffer.Header;
 import io.ukehi.codecs.client.AdminReplyDecoder;
 import io.ukehi.codecs.client.CloseDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
@@ -32,7 +30,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * Owned by the thread that uses the client; allocates nothing.
  */
-public final class ResponseAdapter implements FragmentHandler
+public final class ResponseAdapter
 {
     private static final int HEADER_LENGTH = Envelope.HEADER_LENGTH;
     private static final int CLIENT_ID_OFFSET = HEADER_LENGTH + KeepAliveDecoder.clientIdEncodingOffset();
@@ -85,8 +83,8 @@ public final class ResponseAdapter implements FragmentHandler
         clientId = newClientId;
     }
 
-    @Override
-    public void onFragment(final DirectBuffer buffer, final int offset, final int length, final Header aeronHeader)
+    /** Handles a whole message, which has come by an image. */
+    public void onMessage(final int image, final DirectBuffer buffer, final int offset, final int length)
     {
         DropReason fault = envelope.open(buffer, offset, length);
         if (null == fault && !isRestPossible(length - HEADER_LENGTH - envelope.blockLength()))
@@ -109,7 +107,7 @@ public final class ResponseAdapter implements FragmentHandler
         }
         else
         {
-            dispatch(buffer, offset + HEADER_LENGTH, offset + length, aeronHeader.sessionId());
+            dispatch(buffer, offset + HEADER_LENGTH, offset + length, image);
         }
     }
 
@@ -212,7 +210,9 @@ public final class ResponseAdapter implements FragmentHandler
             case MembersDecoder.TEMPLATE_ID -> MembersDecoder.BLOCK_LENGTH;
             case ConnectReplyDecoder.TEMPLATE_ID -> version < ConnectReplyDecoder.identitySinceVersion() ?
                 ConnectReplyDecoder.identityEncodingOffset() : version < ConnectReplyDecoder.groupCountSinceVersion() ?
-                ConnectReplyDecoder.groupCountEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
+                ConnectReplyDecoder.groupCountEncodingOffset() :
+                version < ConnectReplyDecoder.foreignMembersSinceVersion() ?
+                ConnectReplyDecoder.foreignMembersEncodingOffset() : ConnectReplyDecoder.BLOCK_LENGTH;
             case RedirectDecoder.TEMPLATE_ID -> version < RedirectDecoder.identitySinceVersion() ?
                 RedirectDecoder.identityEncodingOffset() : RedirectDecoder.BLOCK_LENGTH;
             case SessionOpenedDecoder.TEMPLATE_ID -> version < SessionOpenedDecoder.timeoutNsSinceVersion() ?

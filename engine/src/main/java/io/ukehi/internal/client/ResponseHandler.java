@@ -28,8 +28,13 @@ public interface ResponseHandler
     /** A node has closed the connection, or its image has gone. */
     void onClose(int image);
 
-    /** The media driver was replaced, so the nodes must learn the new response channel. */
-    void onNewDriver(long nowNs);
+    /** All connections are being opened again, and the nodes must learn the new response channel. */
+    void onReopened(long nowNs);
+
+    /** The media driver was replaced. {@link #onReopened} follows. */
+    default void onNewDriver()
+    {
+    }
 
     /** A sign of life: a KeepAlive, or a message with replies or an answer, whose own calls follow. */
     default void onHeard(final int image)

@@ -56,6 +56,7 @@ final class Introductions
 
     private void reportForeign(final Peer peer, final long identity, final String address)
     {
+        peer.isForeign = true;
         if (identity != peer.foreignIdentity)
         {
             CoverageMark.FOREIGN_CLUSTER.hit();
@@ -114,6 +115,7 @@ final class Introductions
         peer.isHeard = true;
         peer.heardNs = state.nowNs();
         peer.isIntroduced = true;
+        peer.isForeign = false;
         peer.isOlderVersion = 0 == introduction.life;
         peer.isNew = introduction.isNew;
         peer.logId = introduction.logId;

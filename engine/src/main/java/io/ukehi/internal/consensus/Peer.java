@@ -54,6 +54,8 @@ final class Peer
     String address = "";
     /** Identity of another cluster under this id, which was reported. */
     long foreignIdentity;
+    /** Whether it was heard from another cluster, and has not introduced itself as a member of this one since. */
+    boolean isForeign;
     boolean isClockOff;
     long epochDifferenceNs;
     boolean isTold;

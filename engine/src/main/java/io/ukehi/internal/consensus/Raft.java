@@ -532,6 +532,17 @@ public final class Raft implements PeerHandler
         return state.identity();
     }
 
+    /** Number of members that were last heard from another cluster, as after another site has taken over. */
+    public int foreignMemberCount()
+    {
+        int count = 0;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            count += state.peers.of(state.membership.peer(i)).isForeign ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Longest command that all members accept, as far as known, in bytes; see {@link RaftConfig}. */
     public int maxCommandLength()
     {

@@ -3,7 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Stage;
-import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.Outlet;
 import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 
@@ -26,7 +26,7 @@ final class ClientConnection
     /** Monotonic time of its first message. */
     final long sinceNs;
     private final ReplyStages stages = Stage.isOn() ? new ReplyStages() : null;
-    private AsyncPublication egress;
+    private Outlet egress;
     private long connectCorrelationId;
     private int due;
     private int silentTicks;
@@ -43,7 +43,7 @@ final class ClientConnection
     boolean isClosed;
 
     ClientConnection(
-        final long clientId, final AsyncPublication egress, final ClientReplyQueue queue, final long sinceNs)
+        final long clientId, final Outlet egress, final ClientReplyQueue queue, final long sinceNs)
     {
         this.clientId = clientId;
         this.egress = egress;
@@ -51,13 +51,13 @@ final class ClientConnection
         this.sinceNs = sinceNs;
     }
 
-    AsyncPublication egress()
+    Outlet egress()
     {
         return egress;
     }
 
     /** The client has a new response channel; queued replies go there. */
-    void egress(final AsyncPublication newEgress)
+    void egress(final Outlet newEgress)
     {
         egress.close();
         egress = newEgress;
@@ -190,9 +190,9 @@ final class ClientConnection
         if (queue.isEmpty())
         {
             final int result = egress.offer(encoder.buffer(), 0, headLength, payload, offset, length);
-            if (AsyncPublication.LATER != result)
+            if (Outlet.LATER != result)
             {
-                return AsyncPublication.SENT == result;
+                return Outlet.SENT == result;
             }
         }
         closeReply(encoder);
@@ -206,7 +206,7 @@ final class ClientConnection
     }
 
     /**
-     * Sends waiting messages while the publication has room. Returns their number, or {@link AsyncPublication#LOST}.
+     * Sends waiting messages while the publication has room. Returns their number, or {@link Outlet#LOST}.
      */
     int doWork(final ClientMessageEncoder encoder, final ConnectCode connectCode)
     {
@@ -216,14 +216,14 @@ final class ClientConnection
         {
             final int which = Integer.lowestOneBit(due);
             final int result = egress.offer(encoder.buffer(), 0, encode(which, encoder, connectCode));
-            if (AsyncPublication.SENT != result)
+            if (Outlet.SENT != result)
             {
-                return AsyncPublication.LOST == result ? result : sent;
+                return Outlet.LOST == result ? result : sent;
             }
             due ^= which;
             sent++;
         }
-        return egress.isLost() ? AsyncPublication.LOST : sent;
+        return egress.isLost() ? Outlet.LOST : sent;
     }
 
     private int sendQueued(final ClientMessageEncoder encoder)
@@ -237,9 +237,9 @@ final class ClientConnection
                 stages.onSend(queue.buffer(), queue.headOffset(), queue.headLength());
             }
             final int result = egress.offer(queue.buffer(), queue.headOffset(), queue.headLength());
-            if (AsyncPublication.SENT != result)
+            if (Outlet.SENT != result)
             {
-                return AsyncPublication.LOST == result ? result : sent;
+                return Outlet.LOST == result ? result : sent;
             }
             queue.removeHead();
             sent++;

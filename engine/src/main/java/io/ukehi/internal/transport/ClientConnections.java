@@ -1,10 +1,9 @@
 package io.ukehi.internal.transport;
 
-import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.Outlet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +33,7 @@ final class ClientConnections implements AutoCloseable
     /** Further publications a second, so that a flood of new clients costs the connected ones little. */
     static final int OPENS_PER_SECOND = 50;
 
-    private final Aeron aeron;
+    private final GatewayPort port;
     private final ClientGatewayConfig config;
     private final ClientMessageEncoder encoder;
     private final DropCounters drops;
@@ -66,12 +65,12 @@ final class ClientConnections implements AutoCloseable
     long halfOpenCount;
 
     ClientConnections(
-        final Aeron aeron,
+        final GatewayPort port,
         final ClientGatewayConfig config,
         final ClientMessageEncoder encoder,
         final DropCounters drops)
     {
-        this.aeron = aeron;
+        this.port = port;
         this.config = config;
         this.encoder = encoder;
         this.drops = drops;
@@ -189,7 +188,7 @@ final class ClientConnections implements AutoCloseable
         }
         else if (isToBeOpened)
         {
-            connection.egress(new AsyncPublication(aeron, channel, streamId));
+            connection.egress(port.open(channel, streamId));
         }
         connection.onConnect(correlationId, endpointCount);
         if (hasMembers)
@@ -232,7 +231,7 @@ final class ClientConnections implements AutoCloseable
         final ClientReplyQueue queue =
             freeQueues.isEmpty() ? new ClientReplyQueue(config.replyQueueLength, queueBudget) : freeQueues.pop();
         final ClientConnection connection = new ClientConnection(
-            clientId, new AsyncPublication(aeron, channel, streamId), queue, nowNs);
+            clientId, port.open(channel, streamId), queue, nowNs);
         halfOpen++;
         connection.listIndex = all.size();
         all.add(connection);
@@ -267,7 +266,7 @@ final class ClientConnections implements AutoCloseable
     /** Ends a connection, and tells the client if possible. */
     void close(final ClientConnection connection)
     {
-        final AsyncPublication egress = connection.egress();
+        final Outlet egress = connection.egress();
         if (egress.isConnected())
         {
             egress.offer(encoder.buffer(), 0, encoder.close(connection.clientId));
@@ -315,7 +314,7 @@ final class ClientConnections implements AutoCloseable
             if (!connection.isClosed)
             {
                 final int sent = connection.doWork(encoder, codeFor(connection));
-                if (AsyncPublication.LOST == sent)
+                if (Outlet.LOST == sent)
                 {
                     onDead(connection);
                 }

@@ -1,8 +1,6 @@
 package io.ukehi.internal.transport;
 
-import io.aeron.Aeron;
 import io.aeron.CommonContext;
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.CommandRecordEncoder;
@@ -11,21 +9,21 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.Invariant;
-import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.Outlet;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A node's side of the connections to clients: over UDP, and over IPC on the same machine.
+ * A node's side of the connections to clients, which it reaches through a {@link GatewayPort}.
  * <p>
- * All methods except the constructor belong to the duty-cycle thread and never block; the constructor waits for the
- * media driver. A slow client does not affect others: it has its own queue for replies, and loses its connection when
- * that is full. Commands and replies allocate nothing; connecting does.
+ * All methods except the constructor belong to the duty-cycle thread, and none blocks. A slow client does not affect
+ * others: it has its own queue for replies, and loses its connection when that is full. Commands and replies allocate
+ * nothing; connecting does.
  * <p>
  * {@link #poll} throws exceptions of a {@link ClientHandler} after the polling has ended in order; otherwise Aeron
  * would pass them to its error handler and continue. The message counts as handled.
@@ -42,17 +40,14 @@ public final class ClientGateway implements AutoCloseable
     private final ClientConnections connections;
     private final ClientResponders responders;
     private final ClientAdapter adapter;
-    /** Ingress over UDP; null if there is none. */
-    private final ClientIngress udp;
-    /** Ingress over IPC; null if there is none. */
-    private final ClientIngress ipc;
+    private final GatewayPort port;
+    private final GatewayPort.Receiver receiver = this::onMessage;
     private final ClientHandler notBegun = new NotBegunHandler(this);
     /** Null with security off. */
     private final DriverSecurity security;
     private ClientHandler handler;
     /** Of the present message; null with security off. */
     private Caller caller;
-    private boolean isIpcFirst;
     /** False before the first cycle, when the time is unknown. */
     private boolean hasTime;
     private long leaderTerm;
@@ -62,16 +57,20 @@ public final class ClientGateway implements AutoCloseable
     private int maxCommandLength;
 
     /**
-     * Opens the subscriptions for clients.
+     * Serves the clients of a port.
      *
-     * @param aeron    client of the node; the caller closes it.
+     * @param port     closed with this gateway.
      * @param config   settings, which this concludes.
      * @param drops    counts dropped messages.
      * @param security of the node's driver, which tells who has sent a message; null for none.
      */
     public ClientGateway(
-        final Aeron aeron, final ClientGatewayConfig config, final DropCounters drops, final DriverSecurity security)
+        final GatewayPort port,
+        final ClientGatewayConfig config,
+        final DropCounters drops,
+        final DriverSecurity security)
     {
+        this.port = port;
         this.security = security;
         this.config = config.conclude();
         this.drops = drops;
@@ -79,35 +78,22 @@ public final class ClientGateway implements AutoCloseable
         encoder = new ClientMessageEncoder(
             config.clusterId, config.groupId, config.nodeId, config.maxCommandLength);
         encoder.groupCount = config.groupCount;
-        connections = new ClientConnections(aeron, config, encoder, drops);
-        responders = new ClientResponders(aeron, config, encoder, connections, drops);
+        connections = new ClientConnections(port, config, encoder, drops);
+        responders = new ClientResponders(port, config, encoder, connections, drops);
         adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
-        final int longest = ClientAdapter.COMMAND_OVERHEAD_LENGTH + config.maxCommandLength;
-        udp = null == config.ingressChannel ? null : new ClientIngress(
-            aeron, config.ingressChannel, config.ingressStreamId, this::onUdpMessage, longest);
-        ipc = !config.isIpcIngress ? null : new ClientIngress(
-            aeron, "aeron:ipc", config.ingressStreamId + config.nodeId, this::onIpcMessage, longest);
     }
 
     /**
      * Reads messages of clients. Reads nothing before the first {@link #doWork}, which tells the time.
      *
      * @param to            receives commands and queries. {@link #doWork} uses it, too, if an answer had to wait.
-     * @param fragmentLimit most fragments to read from UDP and IPC together. They take turns to be first.
+     * @param fragmentLimit most fragments to read.
      * @return fragments read.
      */
     public int poll(final ClientHandler to, final int fragmentLimit)
     {
         handler = to;
-        if (!hasTime)
-        {
-            return 0;
-        }
-        isIpcFirst = !isIpcFirst;
-        final ClientIngress first = isIpcFirst ? ipc : udp;
-        final ClientIngress second = isIpcFirst ? udp : ipc;
-        final int count = null == first ? 0 : first.poll(fragmentLimit);
-        return count + (null == second ? 0 : second.poll(fragmentLimit - count));
+        return hasTime ? port.poll(receiver, fragmentLimit) : 0;
     }
 
     /**
@@ -119,8 +105,7 @@ public final class ClientGateway implements AutoCloseable
     public int doWork(final long nowNs)
     {
         hasTime = true;
-        return connections.doWork(nowNs) + responders.doWork(nowNs) +
-            (null == udp ? 0 : udp.doWork()) + (null == ipc ? 0 : ipc.doWork());
+        return connections.doWork(nowNs) + responders.doWork(nowNs) + port.doWork();
     }
 
     /**
@@ -244,7 +229,7 @@ public final class ClientGateway implements AutoCloseable
      * subscriber costs nothing. The other parameters are the fields of a StreamData.
      *
      * @param buffer with the source's bytes; ignored if the length is 0.
-     * @return {@link AsyncPublication#SENT}, {@link AsyncPublication#LATER}, or {@link AsyncPublication#LOST} if there
+     * @return {@link Outlet#SENT}, {@link Outlet#LATER}, or {@link Outlet#LOST} if there
      *         is no such client.
      */
     public int stream(
@@ -261,11 +246,11 @@ public final class ClientGateway implements AutoCloseable
         final ClientConnection client = connectionOf(clientId);
         if (null == client)
         {
-            return AsyncPublication.LOST;
+            return Outlet.LOST;
         }
         if (!client.isFree())
         {
-            return AsyncPublication.LATER;
+            return Outlet.LATER;
         }
         final int headLength = encoder.streamData(
             clientId, subscriptionId, sentBefore, position, remaining, code, buffer, offset, length);
@@ -342,6 +327,12 @@ public final class ClientGateway implements AutoCloseable
         }
     }
 
+    /** Sets how many members this node has heard from another cluster. Clients learn it when they connect. */
+    public void foreignMembers(final int count)
+    {
+        encoder.foreignMembers = count;
+    }
+
     /** Sets the longest accepted command in bytes, at most that of {@link ClientGatewayConfig}. */
     public void maxCommandLength(final int length)
     {
@@ -390,20 +381,7 @@ public final class ClientGateway implements AutoCloseable
     public void close()
     {
         connections.close();
-        CloseHelper.closeAll(responders, udp, ipc);
-    }
-
-    /** The owner of a stream is looked up after its message was read, so it is never an earlier one. */
-    private Action onUdpMessage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        caller = null == security ? null : security.callerOf(udp.image().sessionId(), config.ingressStreamId);
-        return onMessage(buffer, offset, length);
-    }
-
-    private Action onIpcMessage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        caller = null == security ? null : Caller.LOCAL;
-        return onMessage(buffer, offset, length);
+        CloseHelper.closeAll(responders, port);
     }
 
     /**
@@ -445,19 +423,20 @@ public final class ClientGateway implements AutoCloseable
         return caller.may(needed);
     }
 
-    /** Returns ABORT if the same message must be offered again. Commands that were taken are then repetitions. */
-    private Action onMessage(final DirectBuffer buffer, final int offset, final int length)
+    /** Returns false if the same message must be offered again. Commands that were taken are then repetitions. */
+    private boolean onMessage(final Caller sender, final DirectBuffer buffer, final int offset, final int length)
     {
+        caller = sender;
         final ClientRequest request = adapter.read(buffer, offset, length);
         if (null != security && null != request && !isAllowed(request))
         {
             drops.increment(DropReason.NOT_ALLOWED);
-            return Action.CONTINUE;
+            return true;
         }
         final ClientConnection client = null == request ? null : senderOf(request);
         if (null == client)
         {
-            return Action.CONTINUE;
+            return true;
         }
         final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
         if (ClientRequest.Type.COMMAND != request.type)
@@ -471,14 +450,14 @@ public final class ClientGateway implements AutoCloseable
                 ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
             if (ClientHandler.COMMAND_LATER == code)
             {
-                return Action.ABORT;
+                return false;
             }
             if (null != code)
             {
                 reject(request.clientId, request.correlationId, code);
             }
         }
-        return Action.CONTINUE;
+        return true;
     }
 
     /** The connection of a request; null if it needs none and was handled here, or if it has none. */
@@ -499,7 +478,7 @@ public final class ClientGateway implements AutoCloseable
         return client;
     }
 
-    private Action onRequest(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    private boolean onRequest(final ClientConnection client, final ClientHandler to, final ClientRequest request)
     {
         switch (request.type)
         {
@@ -513,7 +492,7 @@ public final class ClientGateway implements AutoCloseable
                     request.clientId, null == caller || security.isPlainAllowed() ? null : caller.identity());
                 if (ClientHandler.SESSION_LATER == code)
                 {
-                    return Action.ABORT;
+                    return false;
                 }
                 if (null != code)
                 {
@@ -531,7 +510,7 @@ public final class ClientGateway implements AutoCloseable
                 connections.markBusy(client);
             }
         }
-        return Action.CONTINUE;
+        return true;
     }
 
     private void onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)

@@ -75,6 +75,9 @@ public final class ClientMessageEncoder
     /** Number of groups in each member. */
     int groupCount = 1;
 
+    /** Number of members that this node has heard from another cluster. */
+    int foreignMembers;
+
     /** @param maxCommandLength in bytes, for ConnectReply. */
     public ClientMessageEncoder(
         final long clusterId, final int groupId, final int nodeId, final int maxCommandLength)
@@ -119,7 +122,8 @@ public final class ClientMessageEncoder
             .maxCommandLength(maxCommandLength)
             .code(code)
             .identity(identity)
-            .groupCount(groupCount);
+            .groupCount(groupCount)
+            .foreignMembers(foreignMembers);
         return sealed(ConnectReplyEncoder.BLOCK_LENGTH);
     }
 

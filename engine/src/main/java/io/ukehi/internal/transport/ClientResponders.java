@@ -1,9 +1,8 @@
 package io.ukehi.internal.transport;
 
-import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.Outlet;
 import org.agrona.CloseHelper;
 
 /**
@@ -24,7 +23,7 @@ final class ClientResponders implements AutoCloseable
     private static final int STATUS = 1;
     private static final int SESSION_LIMIT = 2;
 
-    private final Aeron aeron;
+    private final GatewayPort port;
     private final ClientMessageEncoder encoder;
     private final ClientConnections connections;
     private final DropCounters drops;
@@ -36,7 +35,7 @@ final class ClientResponders implements AutoCloseable
 
     private static final class Slot
     {
-        AsyncPublication egress;
+        Outlet egress;
         /** Set in the first cycle that sees a request, since it may have waited long to be read. */
         long usedNs;
         boolean isStampDue;
@@ -46,13 +45,13 @@ final class ClientResponders implements AutoCloseable
     }
 
     ClientResponders(
-        final Aeron aeron,
+        final GatewayPort port,
         final ClientGatewayConfig config,
         final ClientMessageEncoder encoder,
         final ClientConnections connections,
         final DropCounters drops)
     {
-        this.aeron = aeron;
+        this.port = port;
         this.encoder = encoder;
         this.connections = connections;
         this.drops = drops;
@@ -122,7 +121,7 @@ final class ClientResponders implements AutoCloseable
             return null;
         }
         CloseHelper.close(unused.egress);
-        unused.egress = new AsyncPublication(aeron, channel, streamId);
+        unused.egress = port.open(channel, streamId);
         return unused;
     }
 
@@ -143,8 +142,8 @@ final class ClientResponders implements AutoCloseable
     private int answer(final Slot slot)
     {
         final int result = slot.egress.isConnected() ?
-            slot.egress.offer(encoder.buffer(), 0, encode(slot)) : AsyncPublication.LATER;
-        if (AsyncPublication.SENT == result)
+            slot.egress.offer(encoder.buffer(), 0, encode(slot)) : Outlet.LATER;
+        if (Outlet.SENT == result)
         {
             slot.question = NOTHING;
             return 1;

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.Outlet;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -70,7 +71,7 @@ final class OutboundStream implements AutoCloseable
             onTooLong(headerLength + bodyLength);
             return false;
         }
-        return AsyncPublication.SENT == publication.offer(
+        return Outlet.SENT == publication.offer(
             header, headerOffset, headerLength, body, bodyOffset, bodyLength);
     }
 

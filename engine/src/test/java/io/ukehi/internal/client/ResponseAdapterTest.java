@@ -2,7 +2,6 @@ package io.ukehi.internal.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.aeron.logbuffer.Header;
 import io.ukehi.codecs.client.AdminReplyDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.MembersDecoder;
@@ -32,7 +31,6 @@ class ResponseAdapterTest implements ResponseHandler
 
     private final LinkCounts stats = new LinkCounts();
     private final ResponseAdapter adapter = new ResponseAdapter(7, 3, 99, stats, this);
-    private final Header aeronHeader = new Header(0, 16);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private int length;
@@ -43,7 +41,6 @@ class ResponseAdapterTest implements ResponseHandler
     @BeforeEach
     void encodeReply()
     {
-        aeronHeader.buffer(new UnsafeBuffer(new byte[64]));
         new ReplyEncoder().wrapAndApplyHeader(buffer, AT, header)
             .groupId(3).clusterId(7).clientId(99).leaderId(2).reserved(0);
         length = MessageHeaderEncoder.ENCODED_LENGTH + ReplyEncoder.BLOCK_LENGTH;
@@ -66,7 +63,7 @@ class ResponseAdapterTest implements ResponseHandler
 
     private void read()
     {
-        adapter.onFragment(buffer, AT, length, aeronHeader);
+        adapter.onMessage(0, buffer, AT, length);
     }
 
     @Test
@@ -250,7 +247,7 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Override
-    public void onNewDriver(final long nowNs)
+    public void onReopened(final long nowNs)
     {
         others++;
     }

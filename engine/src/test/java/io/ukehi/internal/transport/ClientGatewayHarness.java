@@ -129,7 +129,7 @@ final class ClientGatewayHarness implements AutoCloseable
         nextStreamId = ingressStreamId + ClientResponseChannel.RESERVED_IPC_STREAMS;
         config.ingressChannel = ingressChannel;
         config.ingressStreamId = ingressStreamId;
-        gateway = new ClientGateway(nodeAeron, config, drops, null);
+        gateway = new ClientGateway(new AeronGatewayPort(nodeAeron, config, null), config, drops, null);
     }
 
     static ClientGatewayConfig config()

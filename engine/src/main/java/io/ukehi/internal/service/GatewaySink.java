@@ -1,18 +1,20 @@
-package io.ukehi.node;
+package io.ukehi.internal.service;
 
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.Outlet;
 import io.ukehi.internal.replica.StreamSink;
+import io.ukehi.internal.transport.ClientGateway;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** Sends streams through the node's present gateway. Duty-cycle thread. */
 final class GatewaySink implements StreamSink
 {
-    private final NodeAeron aeron;
+    private final Supplier<ClientGateway> gateway;
 
-    GatewaySink(final NodeAeron aeron)
+    GatewaySink(final Supplier<ClientGateway> gateway)
     {
-        this.aeron = aeron;
+        this.gateway = gateway;
     }
 
     @Override
@@ -27,12 +29,12 @@ final class GatewaySink implements StreamSink
         final int offset,
         final int length)
     {
-        final int result = aeron.gateway().stream(
+        final int result = gateway.get().stream(
             clientId, subscriptionId, sentBefore, position, remaining, code, buffer, offset, length);
         return switch (result)
         {
-            case AsyncPublication.SENT -> SENT;
-            case AsyncPublication.LATER -> LATER;
+            case Outlet.SENT -> SENT;
+            case Outlet.LATER -> LATER;
             default -> GONE;
         };
     }
@@ -40,6 +42,6 @@ final class GatewaySink implements StreamSink
     @Override
     public boolean isConnected(final long clientId)
     {
-        return aeron.gateway().isConnected(clientId);
+        return gateway.get().isConnected(clientId);
     }
 }

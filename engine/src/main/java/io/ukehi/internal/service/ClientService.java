@@ -1,59 +1,105 @@
-package io.ukehi.node;
+package io.ukehi.internal.service;
 
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusReplyEncoder;
-import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.ClientPresence;
 import io.ukehi.internal.replica.LogSource;
 import io.ukehi.internal.replica.PushSource;
 import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.ClientIdentity;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/** Passes the requests of clients to the replica. Duty-cycle thread. */
-final class ClientService implements ClientHandler
+/**
+ * Passes the requests of clients to the replica, and sends what they have subscribed to. {@link ClientReplies} sends
+ * the replies. A duty cycle calls {@link #poll}, {@link #keepSessions}, {@link Replica#doWork} and {@link #doWork}.
+ */
+public final class ClientService implements ClientHandler
 {
+    /** Carries out the requests of operators. */
+    public interface Admin
+    {
+        /** Calls {@code answer} once with the result and a text for people, now or later. */
+        void ask(AdminOperation operation, int targetId, String member, BiConsumer<AdminCode, String> answer);
+    }
+
+    private static final int FRAGMENT_LIMIT = 256;
+
+    /** Members of another cluster are rare, so they are not counted in every cycle. */
+    private static final long COUNT_INTERVAL_NS = 100_000_000L;
+
     /** What is read from files for subscribers. It takes about 5 percent of a core. */
     private static final long READ_BYTES_PER_SECOND = 7 * 1024 * 1024;
 
     private final Replica replica;
-    private final NodeAeron aeron;
-    private final NodeAdmin admin;
-    private final ErrorLog errors;
+    private final Supplier<ClientGateway> gateway;
+    private final Admin admin;
+    private final LongSupplier errorCount;
+    private final ClientPresence presence;
     private final Streams streams;
     private long refusedCount;
+    private long countedNs;
 
+    /** @param gateway gives the present one, which is another after the media driver was replaced. */
     public ClientService(
-        final Replica replica, final NodeAeron aeron, final NodeAdmin admin, final ErrorLog errors)
+        final Replica replica, final Supplier<ClientGateway> gateway, final Admin admin, final LongSupplier errorCount)
     {
         this.replica = replica;
-        this.aeron = aeron;
+        this.gateway = gateway;
         this.admin = admin;
-        this.errors = errors;
+        this.errorCount = errorCount;
+        this.presence = clientId -> gateway.get().isPresent(clientId);
         final ReadRate rate = new ReadRate(READ_BYTES_PER_SECOND);
-        this.streams = new Streams(new GatewaySink(aeron))
+        this.streams = new Streams(new GatewaySink(gateway))
             .source(SourceKind.LOG, new LogSource(replica, rate))
             .source(SourceKind.SNAPSHOT, new BackupStream(replica, rate))
             .source(SourceKind.PUSH, new PushSource(replica));
     }
 
-    /** Sends what clients have subscribed to. Returns work done. */
-    public int doStreams(final long nowNs)
+    /** Tells the gateway what clients must know of the cluster, and reads their messages. Returns work done. */
+    public int poll(final long nowNs)
     {
-        return streams.doWork(nowNs);
+        final Raft raft = replica.raft();
+        final ClientGateway present = gateway.get();
+        present.onCluster(raft.clusterIdentity(), raft.membersToBegin());
+        present.maxCommandLength(raft.maxCommandLength());
+        if (Math.abs(nowNs - countedNs) >= COUNT_INTERVAL_NS)
+        {
+            countedNs = nowNs;
+            present.foreignMembers(raft.foreignMemberCount());
+        }
+        return present.poll(this, FRAGMENT_LIMIT);
+    }
+
+    /** Keeps the sessions of connected clients alive, and lets the others expire. Returns work done. */
+    public int keepSessions(final long nowNs)
+    {
+        return replica.gate().doWork(nowNs, presence);
+    }
+
+    /** Sends what clients have subscribed to, and the replies of this cycle. Returns work done. */
+    public int doWork(final long nowNs)
+    {
+        return streams.doWork(nowNs) + gateway.get().doWork(nowNs);
     }
 
     /** Whether a subscriber waits for something that the node has not sent yet, though the client would take it. */
@@ -81,7 +127,7 @@ final class ClientService implements ClientHandler
     }
 
     /** The leader of a cluster that begins has lost nothing, but its doubt ends only with its first entry. */
-    static long doubtOf(final Replica replica)
+    public static long doubtOf(final Replica replica)
     {
         return Role.LEADER == replica.raft().role() && 0 == replica.log().lastIndex() ?
             DoubtStore.NO_DOUBT : replica.raft().doubtfulTo();
@@ -176,7 +222,7 @@ final class ClientService implements ClientHandler
         final long clientId = request.clientId;
         final long correlationId = request.correlationId;
         admin.ask(request.operation, request.targetId, request.member, (code, text) ->
-            aeron.gateway().adminReply(clientId, correlationId, code, text));
+            gateway.get().adminReply(clientId, correlationId, code, text));
     }
 
     @Override
@@ -194,7 +240,7 @@ final class ClientService implements ClientHandler
             .appliedIndex(replica.appliedIndex())
             .stateDigest(replica.stateDigest())
             .electionCount(raft.electionCount())
-            .errorCount(errors.count())
+            .errorCount(errorCount.getAsLong())
             .doubtfulTo(doubtOf(replica))
             .snapshotIndex(replica.snapshotIndex())
             .snapshotTakenBytes(replica.snapshotTakenBytes())

@@ -1,0 +1,56 @@
+package io.ukehi.internal.aeron;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * One direction of a connection between a client and a member. It delivers whole messages in order, and has a bounded
+ * buffer. It is opened without waiting, and once it is lost it stays so. {@link AsyncPublication} implements it with
+ * Aeron, and the simulator without. No method blocks. One thread uses it.
+ */
+public interface Outlet extends AutoCloseable
+{
+    /** The message is in the buffer. */
+    int SENT = 1;
+
+    /** The message cannot be sent now: the buffer is full, or nobody is connected yet. */
+    int LATER = 0;
+
+    /** The message can never be sent: the outlet was refused, or it has ended. */
+    int LOST = -1;
+
+    boolean isTo(String channel, int streamId);
+
+    /** Whether it has been opened and is not lost. */
+    boolean isReady();
+
+    boolean isLost();
+
+    /** Why it was not opened; null if it was, or still may be. */
+    RuntimeException refusal();
+
+    /** Whether somebody has lately been listening at the other end. */
+    boolean isConnected();
+
+    /** Longest message in bytes that fits in one datagram; 0 while that is unknown. */
+    int maxPayloadLength();
+
+    /** Longest message in bytes; 0 while that is unknown. */
+    int maxMessageLength();
+
+    /** Sends a message that is not too long. Returns {@link #SENT}, {@link #LATER} or {@link #LOST}. */
+    default int offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offer(buffer, offset, length, buffer, offset, 0);
+    }
+
+    /** As above, for a message in two parts. */
+    int offer(
+        DirectBuffer first, int firstOffset, int firstLength, DirectBuffer second, int secondOffset, int secondLength);
+
+    /** Ends it at once. Messages that have not arrived may be lost. */
+    void abandon();
+
+    /** Ends it. What was sent is still delivered. */
+    @Override
+    void close();
+}

@@ -1,0 +1,83 @@
+package io.ukehi.internal.client;
+
+import io.ukehi.internal.aeron.Outlet;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * The network below a client. {@link AeronClientPort} implements it with Aeron, and the simulator without. The thread
+ * that uses the client owns it.
+ */
+public interface ClientPort extends AutoCloseable
+{
+    /** Opens ports. */
+    interface Factory
+    {
+        /** @throws RuntimeException if there is no media driver. */
+        ClientPort open(LinkSettings settings, Receiver receiver);
+    }
+
+    /** Gets what happens at a port. An image is one sender's connection, whose messages keep their order. */
+    interface Receiver
+    {
+        /** A whole message has come. Anybody may have sent it. */
+        void onMessage(int image, DirectBuffer buffer, int offset, int length);
+
+        void onImageLost(int image);
+
+        /** The port has failed: close all outlets, and open none until it is renewed. */
+        void onPortLost();
+
+        /** The port works again, and members must learn where it listens. */
+        void onPortRenewed(long nowNs);
+    }
+
+    /**
+     * Begins to open the way to a member.
+     *
+     * @throws RuntimeException if that is not possible now.
+     */
+    Outlet open(ClientEndpoint member);
+
+    /** The channel on which a member that was reached can answer now; null while that is unknown. Allocates. */
+    String responseChannel(ClientEndpoint member);
+
+    int responseStreamId();
+
+    /** A random number greater than 0. */
+    long draw();
+
+    /** Passes messages to the receiver. Returns work done. */
+    int poll();
+
+    /**
+     * Reports lost images, and renews the port if it has failed.
+     *
+     * @param isSilent whether no member is heard. Only then does the port check itself.
+     */
+    void doWork(boolean isSilent, long nowNs);
+
+    /** An outlet was opened or given a message. */
+    void onWork();
+
+    /** Sends what the outlets were given, unless another thread does. */
+    void send();
+
+    /** How the calls that wait do so. */
+    IdleStrategy idleStrategy();
+
+    /** Any thread: ends the sleep of the client's thread in {@link #idleStrategy()}. */
+    void wake();
+
+    /** Whether the members let this client only read. */
+    boolean isReadOnly();
+
+    /** Why members give no keys, a line each; empty if all do, and null with security off. */
+    String keyProblems();
+
+    /** Whether the application has closed its Aeron client, which ends this client. */
+    boolean isClosed();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,140 @@
+package io.ukehi.internal.service;
+
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.Stage;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.transport.ClientGateway;
+import io.ukehi.raft.Role;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Tells clients what happens in the replica: who leads, and how their commands, queries and sessions have ended. A node
+ * and the simulator each extend it with what else they must know. Duty-cycle thread.
+ */
+public abstract class ClientReplies implements ReplicaListener
+{
+    private final Supplier<ClientGateway> gateway;
+    private Replica replica;
+    private Role role = Role.FOLLOWER;
+
+    /** @param gateway gives the present one, which is another after the media driver was replaced. */
+    public ClientReplies(final Supplier<ClientGateway> gateway)
+    {
+        this.gateway = gateway;
+    }
+
+    /** Sets the replica, which needs its listener to be made. */
+    public final void wire(final Replica newReplica)
+    {
+        replica = newReplica;
+    }
+
+    @Override
+    public void onRecovered()
+    {
+        gateway.get().onLeader(replica.raft().term(), RaftListener.NO_LEADER, false, false);
+    }
+
+    @Override
+    public void onRoleChange(final Role newRole, final long term, final int leaderId)
+    {
+        role = newRole;
+        gateway.get().onLeader(term, leaderId, Role.LEADER == newRole, false);
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header,
+        final DirectBuffer reply,
+        final int offset,
+        final int length,
+        final boolean isProposedHere)
+    {
+        // This leader also answers commands of the one before, if their client is connected here now.
+        if (header.sessionId() > 0 && (isProposedHere || Role.LEADER == role))
+        {
+            Stage.APPLY.mark(header.index());
+            gateway.get().reply(
+                header.clientId(), header.correlationId(), ReplyCode.COMMITTED, header.index(), header.fencingToken(),
+                reply, offset, length);
+        }
+    }
+
+    @Override
+    public void onQuery(
+        final long clientId,
+        final long correlationId,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+        gateway.get().queryReply(clientId, correlationId, code, index, reply, offset, length);
+    }
+
+    @Override
+    public void onSessionOpened(final long clientId, final SessionState session)
+    {
+        if (Role.LEADER == role)
+        {
+            if (null == session)
+            {
+                gateway.get().sessionOpened(clientId, 0, 0, ConnectCode.SESSION_LIMIT, 0);
+            }
+            else
+            {
+                gateway.get().sessionOpened(
+                    clientId, session.id(), session.replyLimit(), ConnectCode.OK, session.timeoutNs());
+            }
+        }
+    }
+
+    @Override
+    public void onSessionClosed(final SessionState session, final boolean isExpired)
+    {
+        if (Role.LEADER == role && isExpired)
+        {
+            gateway.get().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
+        }
+    }
+
+    @Override
+    public void onShutOut(final SessionState session)
+    {
+        if (Role.LEADER == role)
+        {
+            // Index and token tell the client which replies and messages it can still fetch.
+            gateway.get().reply(session.clientId(), 0, ReplyCode.SESSION_LOST, session.lastSequence() + 1,
+                replica.pushes().lastOfSession(session.id()), session.replyBuffer(), 0, 0);
+        }
+    }
+
+    @Override
+    public void onRepeated(final SessionState session, final long sequence)
+    {
+        if (Role.LEADER == role)
+        {
+            gateway.get().reply(
+                session.clientId(), sequence, ReplyCode.COMMITTED, session.replyIndex(sequence),
+                session.replyToken(sequence), session.replyBuffer(), session.replyOffset(sequence),
+                session.replyLength(sequence));
+        }
+    }
+
+    @Override
+    public void onNotTaken(final SessionState session, final long sequence)
+    {
+        if (Role.LEADER == role)
+        {
+            gateway.get().reject(session.clientId(), sequence, ReplyCode.REJECTED_BACK_PRESSURED);
+        }
+    }
+}
