@@ -66,6 +66,7 @@
             <validValue name="REJECTED_TOO_STALE" description="The node does not know whether its state is new enough">6</validValue>
             <validValue name="REJECTED_UNSUPPORTED" description="The state machine answers no queries">7</validValue>
             <validValue name="REJECTED_STATES_DIFFER" description="Members have different states, and no majority has the same; an operator must decide">8</validValue>
+            <validValue name="FAILED" sinceVersion="6" description="The state machine threw; the exception's class and message follow in UTF-8. Do not ask another member">9</validValue>
         </enum>
         <enum name="AdminOperation" encodingType="uint8" description="An operator's requests">
             <validValue name="TRANSFER_LEADERSHIP" description="To the leader: hand leadership to the target">0</validValue>

@@ -302,7 +302,7 @@ final class AsyncCalls
         }
         else if (Explanations.isFinal(code))
         {
-            end(query, null, Explanations.refused(code));
+            end(query, null, Explanations.refused(code, Explanations.failureOf(code, buffer, offset, length)));
         }
     }
 

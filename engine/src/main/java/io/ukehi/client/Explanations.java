@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
 
 /** The exceptions of calls that fail. Their messages tell people what each member has said, and the remedy. */
 final class Explanations
@@ -67,12 +68,26 @@ final class Explanations
     /** Whether no other member could answer the query either, now or later. */
     static boolean isFinal(final QueryCode code)
     {
-        return QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code;
+        return QueryCode.REJECTED_TOO_LARGE == code || QueryCode.REJECTED_UNSUPPORTED == code ||
+            QueryCode.FAILED == code;
     }
 
     static UkehiClientException refused(final QueryCode code)
     {
         return new QueryRejectedException(code, "the query is refused: " + explain(code));
+    }
+
+    /** What the state machine threw, from a query's reply; empty unless the code is {@link QueryCode#FAILED}. */
+    static String failureOf(final QueryCode code, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return QueryCode.FAILED == code ? buffer.getStringWithoutLengthUtf8(offset, length) : "";
+    }
+
+    /** @param failure as {@link #failureOf} returns it. */
+    static UkehiClientException refused(final QueryCode code, final String failure)
+    {
+        return QueryCode.FAILED != code ? refused(code) :
+            new QueryRejectedException(code, "the query has failed: the state machine threw " + failure);
     }
 
     private static String explain(final QueryCode code)

@@ -4,7 +4,10 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.Codes;
 import io.ukehi.raft.QueryOutcome;
 
-/** The members refused a query until the timeout. It has changed nothing. */
+/**
+ * The members refused a query until the timeout, or it cannot be answered at all, as when the state machine threw. It
+ * has changed nothing.
+ */
 public final class QueryRejectedException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;

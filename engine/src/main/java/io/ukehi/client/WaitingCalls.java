@@ -37,6 +37,7 @@ final class WaitingCalls
     private Outcome outcome;
     private long queryId;
     private QueryCode queryCode;
+    private String queryFailure;
     long readIndex;
     int readMemberId;
 
@@ -218,7 +219,7 @@ final class WaitingCalls
                 code = UkehiClient.MESSAGE_TOO_LARGE == queryId ? QueryCode.REJECTED_TOO_LARGE : code;
                 if (Explanations.isFinal(code))
                 {
-                    throw Explanations.refused(code);
+                    throw Explanations.refused(code, queryFailure);
                 }
                 // A member that has refused would only refuse again at once.
                 await(() -> false, queryId > 0 ? Math.min(ctx.backoffMinNs() / 4, deadlineNs - clock.nanoTime()) : 0);
@@ -272,7 +273,8 @@ final class WaitingCalls
             queryCode = code;
             readIndex = index;
             readMemberId = memberId;
-            keep(buffer, offset, length);
+            queryFailure = Explanations.failureOf(code, buffer, offset, length);
+            keep(buffer, offset, QueryCode.FAILED == code ? 0 : length);
         }
     }
 

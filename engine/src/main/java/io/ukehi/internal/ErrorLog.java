@@ -48,7 +48,7 @@ public final class ErrorLog implements ErrorHandler
     }
 
     /** Counts an error without passing it on, as for a repetition of a reported one. */
-    void add(final Throwable throwable)
+    public void add(final Throwable throwable)
     {
         count.incrementAndGet();
         kinds.computeIfAbsent(throwable.getClass(), kind -> new AtomicLong()).incrementAndGet();

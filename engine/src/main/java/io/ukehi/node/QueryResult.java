@@ -3,13 +3,14 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.Codes;
 import io.ukehi.raft.QueryOutcome;
+import java.nio.charset.StandardCharsets;
 
 /**
  * How a query of the embedding program ended; see {@link UkehiNode#query}.
  *
  * @param code  how it ended. A query never changes the state.
  * @param index last log entry in the state that answered; 0 if none did.
- * @param reply of the state machine, the receiver's own; empty unless answered.
+ * @param reply of the state machine, the receiver's own; empty unless answered, or the text of {@link #failure()}.
  */
 public record QueryResult(QueryCode code, long index, byte[] reply)
 {
@@ -23,5 +24,11 @@ public record QueryResult(QueryCode code, long index, byte[] reply)
     public QueryOutcome outcome()
     {
         return Codes.as(QueryOutcome.class, code);
+    }
+
+    /** Class and message of the exception if the outcome is {@link QueryOutcome#FAILED}; otherwise empty. */
+    public String failure()
+    {
+        return QueryCode.FAILED == code ? new String(reply, StandardCharsets.UTF_8) : "";
     }
 }

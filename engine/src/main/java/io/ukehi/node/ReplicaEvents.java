@@ -14,6 +14,7 @@ import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.log.StorageException;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -29,6 +30,7 @@ final class ReplicaEvents extends ClientReplies
     private final EmbeddedCommands commands;
     private final EmbeddedRequests requests;
     private final EventHistory events;
+    private final LimitedReports failedQueries;
     /** The newest members in the log, committed or not. For any thread. */
     volatile Configuration configuration = Configuration.NONE;
     private Replica replica;
@@ -50,6 +52,7 @@ final class ReplicaEvents extends ClientReplies
         commands = parts.commands;
         requests = parts.requests;
         events = parts.events;
+        failedQueries = new LimitedReports(errors, parts.clock);
     }
 
     /** Sets the parts that need this one themselves. */
@@ -187,6 +190,12 @@ final class ReplicaEvents extends ClientReplies
         {
             super.onQuery(sessionId, correlationId, code, index, reply, offset, length);
         }
+    }
+
+    @Override
+    public void onQueryFailed(final QueryFailedException failure)
+    {
+        failedQueries.report(failure);
     }
 
     @Override

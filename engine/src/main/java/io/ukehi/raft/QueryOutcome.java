@@ -30,5 +30,8 @@ public enum QueryOutcome
     STATES_DIFFER,
 
     /** No member has answered, or its answer is of a later version. */
-    UNKNOWN
+    UNKNOWN,
+
+    /** The state machine threw an exception for this query. The member goes on. */
+    FAILED
 }

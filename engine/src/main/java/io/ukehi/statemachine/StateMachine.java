@@ -10,6 +10,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * The node's duty-cycle thread calls all methods, one at a time. None may block, and {@link #onCommand} should allocate
  * nothing: its time delays every later command. An exception stops the node, since a replica must not skip a command.
+ * Only {@link #onQuery} may throw without that.
  */
 public interface StateMachine
 {
@@ -136,8 +137,8 @@ public interface StateMachine
 
     /**
      * Answers a query about the present state, without an entry in the log. It must not change the state, since only
-     * this replica would change. Called on any replica, between two commands. An exception stops the node, so answer an
-     * invalid query with an error code.
+     * this replica would change. Called on any replica, between two commands. If it throws, only this query fails: its
+     * caller gets the exception's class and message, and the error handler a {@link QueryFailedException}.
      *
      * @param index  of the last entry that the state contains.
      * @param buffer with the query; read only, valid during the call.

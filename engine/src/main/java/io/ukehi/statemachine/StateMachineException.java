@@ -29,7 +29,7 @@ public final class StateMachineException extends RuntimeException
     }
 
     /** The innermost frame of the application's own code, which may have called a library that threw. */
-    private static String placeOf(final Throwable cause)
+    static String placeOf(final Throwable cause)
     {
         return Stream.ofNullable(cause).flatMap(thrown -> Stream.of(thrown.getStackTrace()))
             .filter(frame -> !LIBRARIES.matcher(frame.getClassName()).lookingAt())

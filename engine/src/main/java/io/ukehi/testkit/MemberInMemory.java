@@ -23,6 +23,7 @@ import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,8 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     private boolean isShutOut;
     private long sequence;
     private byte[] answer;
+    /** Thrown after the cycle, so that the replica can go on. */
+    private QueryFailedException queryFailure;
 
     MemberInMemory(final Supplier<M> factory, final long epochNs)
     {
@@ -124,9 +127,14 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     byte[] query(final byte[] query)
     {
         answer = null;
+        queryFailure = null;
         check(replica.query(
             CLIENT_ID, 1, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(query), 0, query.length));
         runUntil(() -> null != answer);
+        if (null != queryFailure)
+        {
+            throw queryFailure;
+        }
         return answer;
     }
 
@@ -207,8 +215,17 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         final int offset,
         final int length)
     {
-        check(code);
+        if (QueryCode.FAILED != code)
+        {
+            check(code);
+        }
         onCommitted(null, reply, offset, length, true);
+    }
+
+    @Override
+    public void onQueryFailed(final QueryFailedException failure)
+    {
+        queryFailure = failure;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ukehi.testkit;
 import io.ukehi.internal.Settings;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.statemachine.PushReader;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import java.time.Duration;
@@ -65,7 +66,11 @@ public final class StateMachineTester<M extends StateMachine>
         return compared("replies to a command", member -> List.of(member.apply(command))).getFirst();
     }
 
-    /** Returns the answer of {@link StateMachine#onQuery}. */
+    /**
+     * Returns the answer of {@link StateMachine#onQuery}.
+     *
+     * @throws QueryFailedException if that threw. The test can go on, as a member does.
+     */
     public byte[] query(final byte[] query)
     {
         return compared("answers to a query", member -> List.of(member.query(query))).getFirst();

@@ -4,9 +4,11 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.QueryFailure;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -31,7 +33,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * time, a state with that index is not older than that time. Heartbeats do not prove this: they may be delayed, or come
  * from a deposed leader. So this node asks the leader too if it cannot answer a query of bounded age.
  * <p>
- * Duty-cycle thread. Allocates nothing after construction.
+ * Duty-cycle thread. Allocates nothing after construction, except for a query that fails.
  */
 final class PendingReads
 {
@@ -314,7 +316,16 @@ final class PendingReads
             reject(buffer, offset, QueryCode.REJECTED_STATES_DIFFER);
             return;
         }
-        final int replyLength = applier.query(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+        final int replyLength;
+        try
+        {
+            replyLength = applier.query(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+        }
+        catch (final QueryFailedException failure)
+        {
+            fail(buffer, offset, failure);
+            return;
+        }
         if (CommandApplier.UNSUPPORTED == replyLength)
         {
             reject(buffer, offset, QueryCode.REJECTED_UNSUPPORTED);
@@ -332,5 +343,14 @@ final class PendingReads
         listener.onQuery(
             buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
             code, 0, NOTHING, 0, 0);
+    }
+
+    private void fail(final MutableDirectBuffer buffer, final int offset, final QueryFailedException failure)
+    {
+        listener.onQueryFailed(failure);
+        final byte[] reason = QueryFailure.encode(failure.getCause());
+        listener.onQuery(
+            buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
+            QueryCode.FAILED, 0, new UnsafeBuffer(reason), 0, reason.length);
     }
 }

@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -60,6 +61,11 @@ public interface ReplicaListener extends RaftEvents, SessionListener
         final DirectBuffer reply,
         final int offset,
         final int length)
+    {
+    }
+
+    /** The state machine threw for a query. {@link #onQuery} follows, with {@link QueryCode#FAILED} and the reason. */
+    default void onQueryFailed(final QueryFailedException failure)
     {
     }
 

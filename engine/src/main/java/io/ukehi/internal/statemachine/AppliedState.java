@@ -1,8 +1,11 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.QueryFailure;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
@@ -102,7 +105,10 @@ final class AppliedState
         services.close();
     }
 
-    /** Returns whether the state machine has answered. */
+    /**
+     * Returns whether the state machine has answered. A query changes nothing, so the state stays usable after any
+     * failure. Errors are no exception: one query can exhaust the stack, or ask for an array that no heap holds.
+     */
     boolean query(final DirectBuffer buffer, final int offset, final int length)
     {
         reply.clear();
@@ -112,7 +118,8 @@ final class AppliedState
         }
         catch (final Throwable thrown)
         {
-            throw failure("onQuery", thrown);
+            throw new QueryFailedException(
+                new String(QueryFailure.encode(thrown), StandardCharsets.UTF_8), index, thrown);
         }
     }
 

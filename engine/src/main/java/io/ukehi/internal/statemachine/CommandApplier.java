@@ -13,6 +13,7 @@ import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
@@ -216,7 +217,7 @@ public final class CommandApplier
      * on, until the next call of any method here.
      *
      * @return length of the answer in bytes; {@link #UNSUPPORTED} if there is none.
-     * @throws StateMachineException if the state machine threw.
+     * @throws QueryFailedException if the state machine threw. The applier can go on.
      */
     public int query(final DirectBuffer buffer, final int offset, final int length)
     {

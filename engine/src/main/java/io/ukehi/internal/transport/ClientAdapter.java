@@ -204,6 +204,7 @@ public final class ClientAdapter
         request.correlationId = query.correlationId();
         request.consistency = CONSISTENCIES[consistency];
         request.maxLagNs = query.maxLagNs();
+        request.version = envelope.version();
         request.payload(buffer, restOffset, restLength);
         return null;
     }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.aeron.Outlet;
@@ -20,6 +21,8 @@ final class ClientConnection
     private static final int DUE_REDIRECT = 2;
     private static final int DUE_KEEP_ALIVE = 4;
     private static final int DUE_MEMBERS = 8;
+    /** The generated enumerations do not say since which version they have a value. */
+    private static final int FAILED_QUERY_VERSION = 6;
 
     final long clientId;
     final ClientReplyQueue queue;
@@ -34,6 +37,7 @@ final class ClientConnection
     /** Who has connected; null without security. */
     ClientIdentity owner;
     private int queryCount;
+    private int queryVersion;
     /** Number of members whose endpoints the client was given; 0 if it does not say. */
     int endpointCount;
     /** Position in the list of all connections. */
@@ -104,10 +108,17 @@ final class ClientConnection
         return true;
     }
 
-    /** Counts another waiting query. Returns their number. */
-    int onQuery()
+    /** Counts another waiting query, which came in a version of the schema. Returns their number. */
+    int onQuery(final int version)
     {
+        queryVersion = version;
         return ++queryCount;
+    }
+
+    /** Whether the client knows {@link QueryCode#FAILED}. */
+    boolean knowsFailedQueries()
+    {
+        return queryVersion >= FAILED_QUERY_VERSION;
     }
 
     void onQueryEnded()

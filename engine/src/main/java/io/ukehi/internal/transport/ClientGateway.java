@@ -9,6 +9,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.QueryFailure;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
@@ -162,7 +163,7 @@ public final class ClientGateway implements AutoCloseable
      * @param correlationId of the query.
      * @param code          how it ended.
      * @param index         last entry in the state that answered; 0 if none did.
-     * @param buffer        with the state machine's reply; ignored if the length is 0.
+     * @param buffer        with the state machine's reply, or a {@link QueryFailure}; ignored if the length is 0.
      * @param offset        of the answer in bytes.
      * @param length        of the answer in bytes, no more than {@link ClientGatewayConfig#maxReplyLength}.
      */
@@ -175,9 +176,14 @@ public final class ClientGateway implements AutoCloseable
         final int offset,
         final int length)
     {
-        checkLength(length);
+        checkLength(QueryCode.FAILED == code && length <= QueryFailure.MAX_LENGTH ? 0 : length);
         final ClientConnection client = connections.get(clientId);
-        if (null != client)
+        if (null != client && QueryCode.FAILED == code && !client.knowsFailedQueries())
+        {
+            // An older client would ask member after member. This code ends its call at once.
+            queryReply(clientId, correlationId, QueryCode.REJECTED_UNSUPPORTED, 0, NOTHING, 0, 0);
+        }
+        else if (null != client)
         {
             client.onQueryEnded();
             final int headLength = encoder.queryReply(clientId, correlationId, code, index, buffer, offset, length);
@@ -515,7 +521,7 @@ public final class ClientGateway implements AutoCloseable
 
     private void onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
     {
-        final boolean isGreedy = client.onQuery() > ClientGatewayConfig.QUERY_LIMIT;
+        final boolean isGreedy = client.onQuery(query.version) > ClientGatewayConfig.QUERY_LIMIT;
         final QueryCode code = isGreedy ? QueryCode.REJECTED_BACK_PRESSURED : to.onQuery(query);
         if (QueryCode.ANSWERED != code)
         {

@@ -27,7 +27,10 @@ public final class ClientRequest
          */
         COMMAND,
 
-        /** {@link #correlationId}, {@link #consistency}, {@link #maxLagNs} and the query in {@link #buffer}. */
+        /**
+         * {@link #correlationId}, {@link #consistency}, {@link #maxLagNs}, {@link #version} and the query in {@link
+         * #buffer}.
+         */
         QUERY,
 
         /** {@link #correlationId}, {@link #operation}, {@link #targetId} and {@link #member}. */
@@ -56,6 +59,8 @@ public final class ClientRequest
     public DirectBuffer buffer;
     public int offset;
     public int length;
+    /** Of the schema that the client speaks. */
+    public int version;
     /** What the answer to a query must see. */
     public Consistency consistency;
     /** For {@link Consistency#STALE}: greatest age of the state, 0 or more. */

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.MessageHeaderEncoder;
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.aeron.DropReason;
@@ -21,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What passes between a node and its clients: who leads, commands and replies, and the end of a connection. */
@@ -62,6 +65,19 @@ class ClientGatewayTest extends GatewayTest
 
         assertEquals(1, harness.gateway.sessionCount());
         assertEquals(0, harness.drops.total());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, REJECTED_UNSUPPORTED", "3, REJECTED_UNSUPPORTED", "5, REJECTED_UNSUPPORTED", "6, FAILED"})
+    void shouldSendACodeThatTheClientKnowsWhenItsQueryHasFailed(final int version, final QueryCode code)
+    {
+        final ClientProbe probe = harness.connected(5, true);
+        final int length = probe.messages.query(5, 1);
+        new MessageHeaderEncoder().wrap(probe.messages.buffer(), 0).version(version);
+        probe.send(probe.messages.seal(length));
+        harness.await(() -> !harness.handler.queries.isEmpty());
+        harness.gateway.queryReply(5, 1, QueryCode.FAILED, 0, new UnsafeBuffer(new byte[20]), 0, 20);
+        shouldHear(probe, "answer 1 " + code);
     }
 
     @Test

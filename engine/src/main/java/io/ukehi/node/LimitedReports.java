@@ -1,0 +1,40 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.ErrorLog;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Reports a kind of error that others can cause at any rate. All are counted. The error handler gets the first ten at
+ * once, and then one in ten seconds, so that a flood neither fills the log nor delays the duty cycle. One thread.
+ */
+final class LimitedReports
+{
+    static final int BURST = 10;
+    static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ErrorLog errors;
+    private final NanoClock clock;
+    /** Each report moves this time on by an interval. A report is allowed for each whole interval since then. */
+    private long spentNs;
+
+    LimitedReports(final ErrorLog errors, final NanoClock clock)
+    {
+        this.errors = errors;
+        this.clock = clock;
+        spentNs = clock.nanoTime() - BURST * INTERVAL_NS;
+    }
+
+    void report(final Throwable error)
+    {
+        final long nowNs = clock.nanoTime();
+        final long savedNs = Math.min(nowNs - spentNs, BURST * INTERVAL_NS);
+        if (savedNs < INTERVAL_NS)
+        {
+            errors.add(error);
+            return;
+        }
+        spentNs = nowNs - savedNs + INTERVAL_NS;
+        errors.onError(error);
+    }
+}
