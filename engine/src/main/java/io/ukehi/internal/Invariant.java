@@ -4,6 +4,9 @@ package io.ukehi.internal;
  * Assertions that stay on in production. A violated invariant means a bug or bad memory. The node stops, because nobody
  * has reasoned about such a state.
  * <p>
+ * A check names the rule that must hold. A condition that an operator or an application can cause is no invariant: it
+ * gets an exception whose message gives the cause and the remedy.
+ * <p>
  * The message is a constant and the values are primitives, so a successful check costs one branch and allocates
  * nothing.
  */
@@ -18,9 +21,10 @@ public final class Invariant
     {
         private static final long serialVersionUID = 1L;
 
-        Violation(final String message)
+        Violation(final String rule, final String values)
         {
-            super(message);
+            super("this rule is broken: \"" + rule + "\"" + values + ". The cause is a fault in the program, or in " +
+                "this machine's memory or disk");
         }
     }
 
@@ -28,7 +32,7 @@ public final class Invariant
     {
         if (!holds)
         {
-            throw new Violation(rule);
+            throw new Violation(rule, "");
         }
     }
 
@@ -36,7 +40,7 @@ public final class Invariant
     {
         if (!holds)
         {
-            throw new Violation(rule + ": " + a);
+            throw new Violation(rule, " (with " + a + ")");
         }
     }
 
@@ -44,7 +48,7 @@ public final class Invariant
     {
         if (!holds)
         {
-            throw new Violation(rule + ": " + a + ", " + b);
+            throw new Violation(rule, " (with " + a + ", " + b + ")");
         }
     }
 }

@@ -31,6 +31,8 @@ final class ReplicaEvents extends ClientReplies
     private final EmbeddedRequests requests;
     private final EventHistory events;
     private final LimitedReports failedQueries;
+    private final LimitedReports skippedEntries;
+    final RefusedMessages refusals;
     /** The newest members in the log, committed or not. For any thread. */
     volatile Configuration configuration = Configuration.NONE;
     private Replica replica;
@@ -53,6 +55,8 @@ final class ReplicaEvents extends ClientReplies
         requests = parts.requests;
         events = parts.events;
         failedQueries = new LimitedReports(errors, parts.clock);
+        skippedEntries = new LimitedReports(errors, parts.clock);
+        refusals = new RefusedMessages(memberId, errors, parts.clock);
     }
 
     /** Sets the parts that need this one themselves. */
@@ -123,6 +127,7 @@ final class ReplicaEvents extends ClientReplies
     public void onRefused(final int fromId, final String reason)
     {
         refusedCount++;
+        refusals.onRefused(fromId, reason);
     }
 
     @Override
@@ -212,5 +217,8 @@ final class ReplicaEvents extends ClientReplies
     public void onMalformed(final long index, final long term, final int payloadLength)
     {
         refusedCount++;
+        skippedEntries.report(new ClusterException("entry " + index + " of term " + term + " is too short for its " +
+            "type, so every member skips it. No correct leader writes such an entry: keep the output of " +
+            "\"ukehi wal dump\", and check the member that led in that term"));
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.client.Outcome;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.ErrorLog;
@@ -358,6 +359,8 @@ final class ServedNode implements ServedMember
         final NodeAgent agent = parts.agent;
         if (null != agent)
         {
+            metrics.counters("ukehi_messages_refused", "Messages of members that break the consensus rules, by reason",
+                "reason", agent.events.refusals.counts());
             final Configuration members = agent.events.configuration;
             metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
                 Map.of(hex(members.identity()), (double)members.voters().length));

@@ -1,14 +1,12 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.Invariant;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -233,7 +231,7 @@ class DifferentRulesTest
     private static void assertEndsByItself(final UkehiNode node)
     {
         TestCluster.await(() -> NodeRole.STOPPED == node.role() && null != node.failure());
-        assertInstanceOf(Invariant.Violation.class, node.failure());
+        assertTrue(node.failure().getMessage().contains("differs from that of a majority"), node.failure().toString());
     }
 
     @Test

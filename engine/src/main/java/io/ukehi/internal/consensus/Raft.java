@@ -429,7 +429,7 @@ public final class Raft implements PeerHandler
         if (term == state.term() && (state.isLeader() ||
             (state.hasLeader() && fromId != state.leaderId())))
         {
-            state.events.onRefused(fromId, "two leaders of one term");
+            state.events.onRefused(fromId, RaftEvents.TWO_LEADERS);
             return false;
         }
         final boolean isFollowed = isOfFollowedLeader(message);

@@ -103,7 +103,9 @@ final class RaftState
         if (log.lastTerm() > term)
         {
             // A term is durable before any of its entries is written. So one of the two files is wrong.
-            Invariant.check(false, "the log is ahead of the stored term", log.lastTerm(), term);
+            throw new IllegalStateException("the log of member " + nodeId + " has an entry of term " + log.lastTerm() +
+                ", but its file \"hard-state\" has only term " + term + ". They are from different times, as after a " +
+                "restore of single files. Restore the whole data directory, or replace the member");
         }
         findConfigurations();
     }
@@ -296,7 +298,11 @@ final class RaftState
     void moveToTerm(final long newTerm, final int vote)
     {
         Invariant.check(newTerm > term, "the term never falls", newTerm, term);
-        Invariant.check(newTerm <= RaftConfig.MAX_TERM, "the cluster has used up its terms", newTerm);
+        if (newTerm > RaftConfig.MAX_TERM)
+        {
+            throw new IllegalStateException("the cluster has used up its terms: a fencing token has no room for term " +
+                newTerm + ". Copy the data to a new cluster through its clients, and reset the guards of its tokens");
+        }
         hardState.store(newTerm, vote);
         term = newTerm;
         votedFor = vote;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Message;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -138,8 +138,10 @@ public final class SnapshotDigests
             if (isOfMajority(ofMembers, digest))
             {
                 agreedIndex = Math.max(agreedIndex, index);
-                Invariant.check(null == own || own.equals(digest),
-                    "this member's state is that of a majority at a snapshot's index", index);
+                if (null != own && !own.equals(digest))
+                {
+                    throw new DifferentStateException(state.nodeId, index);
+                }
             }
         }
         if (!areEqual)

@@ -3,6 +3,9 @@ package io.ukehi.internal.raft;
 /** Receives events of the consensus rules that operators want to know. As {@link RaftListener}. */
 public interface RaftEvents
 {
+    /** The gravest reason of {@link #onRefused}: the cluster may have two histories. */
+    String TWO_LEADERS = "two leaders of one term";
+
     /**
      * Another configuration is in force, because one was appended or removed.
      *

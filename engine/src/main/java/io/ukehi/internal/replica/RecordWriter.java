@@ -74,7 +74,11 @@ final class RecordWriter implements SnapshotWriter
     @Override
     public boolean write(final DirectBuffer buffer, final int offset, final int length)
     {
-        Invariant.check(length >= 0 && length <= MAX_RECORD_LENGTH, "a record of 0 bytes to 4 MiB", length);
+        if (length < 0 || length > MAX_RECORD_LENGTH)
+        {
+            throw new IllegalArgumentException(
+                "a record of a snapshot has 0 bytes to 4 MiB, not " + length + ": write several shorter ones");
+        }
         final int total = HEADER_LENGTH + length;
         while (recordPosition < total)
         {

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.PeerMessage;
@@ -466,7 +465,16 @@ class LeadershipTest
     void shouldStopWhenAllTermsAreUsedUp()
     {
         final SoloRaft solo = new SoloRaft(1).stored(RaftConfig.MAX_TERM, 0).start();
-        assertThrows(Invariant.Violation.class, solo::cycle);
+        assertTrue(assertThrows(IllegalStateException.class, solo::cycle).getMessage()
+            .startsWith("the cluster has used up its terms"));
         assertEquals(RaftConfig.MAX_TERM, solo.hardState.term());
+    }
+
+    @Test
+    void shouldNameTheFileWhenTheStoredTermIsOlderThanTheLog()
+    {
+        final SoloRaft solo = new SoloRaft(1).holding(1, 5).stored(3, 0);
+        final String message = assertThrows(IllegalStateException.class, solo::start).getMessage();
+        assertTrue(message.startsWith("the log of member 1 has an entry of term 5, but its file"), message);
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Invariant;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.InMemoryHardState;
 import io.ukehi.internal.raft.InMemoryLog;
@@ -73,7 +72,10 @@ class SnapshotDigestsTest
     {
         raft.step(snapshotDigest(2, 0, 100, 8));
         raft.step(snapshotDigest(3, 0, 100, 8));
-        assertThrows(Invariant.Violation.class, () -> raft.digests().onTaken(100, 7));
+        final String message =
+            assertThrows(IllegalStateException.class, () -> raft.digests().onTaken(100, 7)).getMessage();
+        assertTrue(message.startsWith("the state of member 1 differs from that of a majority at index 100"), message);
+        assertTrue(message.contains("ukehi members replace"), message);
     }
 
     @Test
