@@ -36,7 +36,7 @@ public final class StateMachineException extends RuntimeException
             .findFirst().map(frame -> " at " + frame).orElse("");
     }
 
-    /** Log index of the command, or the last one applied if the state machine threw outside of a command. */
+    /** Log index of the entry that was being applied; the last one applied if the call belonged to no entry. */
     public long index()
     {
         return index;

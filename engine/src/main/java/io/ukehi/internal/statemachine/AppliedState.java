@@ -33,6 +33,8 @@ final class AppliedState
     final UnappliedCommands unapplied = new UnappliedCommands();
     /** Whether entries are being applied, or there was a failure. */
     boolean isBlocked;
+    /** Whether the calls of the state machine belong to the present entry, which the state may not contain yet. */
+    boolean isInEntry;
     private final EntryCursor entry;
     final EngineServices services;
 
@@ -161,16 +163,17 @@ final class AppliedState
         onEntryDone();
     }
 
-    /** The exception for a failure outside of a command. */
+    /** The exception for a failure outside of a command. It names the entry that is being applied, or the last one. */
     StateMachineException failure(final String call, final Throwable thrown)
     {
-        return failure(call, index, term, thrown);
+        return isInEntry ? failure(call, entry.index(), entry.term(), thrown) : failure(call, index, term, thrown);
     }
 
     private StateMachineException failure(
         final String call, final long atIndex, final long atTerm, final Throwable thrown)
     {
         isBlocked = true;
+        isInEntry = false;
         services.close();
         return new StateMachineException(call, atIndex, atTerm, thrown);
     }

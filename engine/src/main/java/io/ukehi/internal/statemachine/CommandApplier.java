@@ -357,6 +357,7 @@ public final class CommandApplier
         }
         Invariant.check(length > 0, "a committed entry can be read", state.index + 1, toIndex);
         appliedBytes += length;
+        state.isInEntry = true;
         while (timersLeft > 0 && cursor.next())
         {
             final boolean isNewTerm = cursor.term() != state.term;
@@ -367,6 +368,7 @@ public final class CommandApplier
             }
             sessionApplier.onEntryEnd();
         }
+        state.isInEntry = false;
         if (timersLeft <= 0)
         {
             // The rest of the run is read again.
