@@ -12,8 +12,11 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.storage.FileStorage;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +148,50 @@ class SecondSiteTest
             assertEquals(0, IdentityFile.incarnation(storage));
         }
         assertNotEquals(0, identityOf(2));
+    }
+
+    /** Member 4 is elected and lost. Its first entries have reached member 2 and not member 3. */
+    @Test
+    void shouldGoOnWhenRepeatedWithoutALeaderThatHasReachedOnlyOneVoter() throws Exception
+    {
+        // With equal logs, the entries of the first recovery and of the second have one index and term.
+        cluster.start(1);
+        IntStream.of(2, 3, 4).forEach(cluster::start);
+        final long index = TestCluster.put(cluster.awaitLeader(), "old", "value").index();
+        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+        IntStream.of(1, 2, 3, 4).forEach(cluster::stop);
+        IntStream.of(2, 3, 4).forEach(id -> incarnation = recover(id, "2,3,4", "today"));
+        final Path unreached = Files.createDirectory(directory.resolve("unreached"));
+        copyLog(directory.resolve("node-3"), unreached);
+        IntStream.of(2, 3, 4).forEach(cluster::start);
+        final long newIndex = TestCluster.put(cluster.awaitLeader(), "new", "value").index();
+        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, newIndex));
+        IntStream.of(3, 2, 4).forEach(cluster::stop);
+        copyLog(unreached, directory.resolve("node-3"));
+
+        incarnation = recover(3, "2,3", "today");
+        assertEquals(incarnation, recover(2, "2,3", "today"));
+        assertEquals(incarnation, recover(2, "2,3", "today"));
+        cluster.start(2);
+        cluster.start(3);
+        final UkehiNode leader = cluster.awaitLeader();
+        assertEquals("value", TestCluster.get(leader, "old"));
+        assertEquals("value", TestCluster.get(leader, "new"));
+    }
+
+    /** Leaves out the record of the member's runs, by which the others would recognize an older copy. */
+    private static void copyLog(final Path from, final Path to) throws IOException
+    {
+        try (Stream<Path> files = Files.list(from))
+        {
+            for (final Path file : files.filter(Files::isRegularFile).toList())
+            {
+                if (!file.endsWith(ClusterFile.FILE_NAME))
+                {
+                    Files.write(to.resolve(file.getFileName()), Files.readAllBytes(file));
+                }
+            }
+        }
     }
 
     /** As a restored member that has received no entry of the others' leader. */

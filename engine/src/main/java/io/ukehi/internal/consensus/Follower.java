@@ -209,11 +209,27 @@ final class Follower
         return 0 == crc || crc == state.log.frameCrcAt(index) || isDamaged(index) ? index : fork(index);
     }
 
-    /** If the content of an index and term differs, there were two leaders in one term. */
+    /** If the content of an index and term differs, there were two leaders in one term, or no leader wrote it. */
     private long fork(final long index)
     {
+        if (isOfRecovery(index))
+        {
+            state.truncateFrom(index);
+            return index - 1;
+        }
         onFork(index);
         return -1;
+    }
+
+    /**
+     * Whether an entry is the one that an operator's recovery of the quorum has appended here, and no leader has
+     * confirmed. If the recovery was repeated with fewer voters, the leader may still have the first one's entry, with
+     * the same index and term. Both follow the same entry, since that one's term decides theirs.
+     */
+    private boolean isOfRecovery(final long index)
+    {
+        return index == state.log.lastIndex() && index > Math.max(state.commitIndex(), verifiedIndex) &&
+            state.log.termAt(index) - state.log.termAt(index - 1) == RaftConfig.SKIPPED_TERMS;
     }
 
     private boolean isDamaged(final long index)

@@ -10,6 +10,9 @@ import io.ukehi.internal.raft.Configuration;
  */
 public final class RaftConfig
 {
+    /** Terms that a restore and a recovery of the quorum leave out. No election leaves out exactly so many. */
+    public static final long SKIPPED_TERMS = 1 << 20;
+
     /** Highest term that fits into a fencing token. */
     static final long MAX_TERM = FencingToken.MAX_PART;
     /** Most chunks of a snapshot that are sent without an answer. */

@@ -1,6 +1,7 @@
 package io.ukehi.internal.offline;
 
 import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
@@ -42,7 +43,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
      * Terms that are left out. The old cluster had elections after the backup, and its fencing tokens begin with their
      * terms. Those of the new cluster must be higher, so that a protected resource accepts them.
      */
-    static final long SKIPPED_TERMS = 1 << 20;
+    static final long SKIPPED_TERMS = RaftConfig.SKIPPED_TERMS;
 
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;

@@ -47,7 +47,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <b>The incarnation</b> of several voters follows from the voters, the old identity, and the operator's name for this
  * recovery. So a member does not hear those that were given other voters, or that come from an earlier recovery.
  * <p>
- * <b>After a crash</b> the command can be repeated. The first step moves the directory to a random incarnation, in
+ * <b>After the loss of a new voter</b> the command is repeated without it, under the same name. The lost one may have
+ * led, and have sent the new identity to some voters only. So a repetition takes the old identity's part of the
+ * incarnation from the directory, not from the log. Those voters keep their logs, and one of them is elected. Another
+ * voter's new entry may then have the index and term of the leader's earlier one: as a follower it gives its own up.
+ * <p>
+ * <b>After a crash</b> the command can be repeated. The first step moves the directory to its own incarnation, in
  * which neither the old members nor the new ones hear it, and the last step to that of the new voters. A repetition
  * replaces its own entry, because a second one would make this log win against more complete ones.
  */
@@ -115,7 +120,7 @@ public final class QuorumRecovery
             final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
             final Configuration after = next(before, owner.memberId(), voters);
 
-            IdentityFile.incarnation(storage, randomIncarnation());
+            IdentityFile.incarnation(storage, interimOf(incarnation, owner.memberId()));
             try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
             {
                 cluster.identity(0);
@@ -157,6 +162,18 @@ public final class QuorumRecovery
     {
         return (hash(name + Arrays.toString(voters)) << Integer.SIZE | hash(name + "/" + identity) | 1) &
             Long.MAX_VALUE;
+    }
+
+    /** The incarnation of a repetition with other voters: it keeps the half that follows from the old identity. */
+    static long incarnationAfter(final long earlier, final String name, final int[] voters)
+    {
+        return incarnationOf(name, voters, 0) & -1L << Integer.SIZE | earlier & -1L >>> Integer.SIZE;
+    }
+
+    /** The incarnation that a member has while the command changes its directory, and the reverse. */
+    static long interimOf(final long incarnation, final int memberId)
+    {
+        return incarnation ^ (long)memberId << Integer.SIZE;
     }
 
     /** Whether an incarnation comes from the recovery with this name and these voters. */
@@ -206,11 +223,6 @@ public final class QuorumRecovery
         {
             throw new StorageException("this is the directory of member " + memberId + ", which is not among the " +
                 "new voters. Add it later, with an empty directory");
-        }
-        if (voters.length > 1 && 0 == before.identity())
-        {
-            throw new StorageException("the cluster has no identity yet, by which several voters could find each " +
-                "other: use --alone on one member");
         }
         return next.withRulesVersion(before.rulesVersion());
     }

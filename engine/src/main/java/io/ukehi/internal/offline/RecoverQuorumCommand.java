@@ -6,6 +6,7 @@ import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,7 +54,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         names = "--name",
         paramLabel = "TEXT",
         description = "Needed with several voters: a name that no earlier recovery or drill has had, such as the " +
-            "date and time. Give each of them the same.")
+            "date and time. Give each of them the same, also when you repeat the command without a lost voter.")
     private String name = "";
 
     /** One group of the member, and what its log ends with. */
@@ -203,10 +204,9 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         final int memberId = first.report.identity().memberId();
         final int[] ids = 0 == given.length ? new int[]{memberId} : given;
         final List<Group> open = groups.stream().filter(group -> !isDone(group, ids)).toList();
-        open.forEach(group -> QuorumRecovery.next(group.end().members(), memberId, ids));
+        open.forEach(group -> checkVoters(group, memberId, ids));
         final long incarnation = 1 == ids.length ? QuorumRecovery.randomIncarnation() :
-            open.contains(first) ? QuorumRecovery.incarnationOf(name, ids, first.end().members().identity()) :
-            IdentityFile.incarnation(first.storage);
+            open.contains(first) ? incarnationOf(first, ids) : IdentityFile.incarnation(first.storage);
         if (open.isEmpty())
         {
             member.output.print("this recovery is done, with incarnation " + incarnation + "; nothing to do",
@@ -217,7 +217,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
         System.out.println("Keep all other members stopped: they could go on among themselves, and clients would " +
             "see two clusters. Restart the clients that have known them." + (1 == ids.length ? "" : " The new voters " +
             "begin when all have had this command and have printed the same incarnation. The most complete of " +
-            "their logs goes on."));
+            "their logs goes on. If one is lost before, repeat the command without it, with the same --name."));
         if (!member.isLossAgreedTo())
         {
             return 1;
@@ -252,6 +252,34 @@ public final class RecoverQuorumCommand implements Callable<Integer>
                 "\". If that is the present one, start the member. Otherwise choose another --name");
         }
         return true;
+    }
+
+    private void checkVoters(final Group group, final int memberId, final int[] ids)
+    {
+        QuorumRecovery.next(group.end().members(), memberId, ids);
+        if (ids.length > 1 && 0 == group.end().members().identity() && !isRepeated(group, ids))
+        {
+            throw new StorageException("the cluster has no identity yet, by which several voters could find each " +
+                "other: use --alone on one member");
+        }
+    }
+
+    private long incarnationOf(final Group group, final int[] ids)
+    {
+        return isRepeated(group, ids) ?
+            QuorumRecovery.incarnationAfter(IdentityFile.incarnation(group.storage), name, ids) :
+            QuorumRecovery.incarnationOf(name, ids, group.end().members().identity());
+    }
+
+    /** Whether the directory has had a recovery with this name, whole or up to a crash, that this one continues. */
+    private boolean isRepeated(final Group group, final int[] ids)
+    {
+        final long incarnation = IdentityFile.incarnation(group.storage);
+        final Configuration named = group.found.members();
+        return QuorumRecovery.isOf(
+            QuorumRecovery.interimOf(incarnation, group.report.identity().memberId()), name, ids) ||
+            QuorumRecovery.isOf(incarnation, name, named.voters()) &&
+            (group.isRecovering() || Arrays.stream(ids).allMatch(named::isVoter));
     }
 
     private static void describeLoss(final Group group)

@@ -124,4 +124,43 @@ class ForkTest
         assertEquals(0, solo.raft.commitIndex());
         assertEquals(List.of("forked 3 since 2"), solo.operator.heard);
     }
+
+    /** Entry 2 of the leader has the index and the term of this node's, and another content. */
+    private void hearLeaderWithAnotherSecondEntry(final long term, final int fromIndex)
+    {
+        final InMemoryLog other = new InMemoryLog();
+        SoloRaft.write(other, 1);
+        other.append(EntryType.COMMAND, term, FencingToken.of(term, 2), 0, new UnsafeBuffer(new byte[1]), 0, 1);
+        SoloRaft.write(other, term + 1);
+        final EntryCursor cursor = other.newCursor();
+        other.read(fromIndex, 3, Integer.MAX_VALUE, cursor);
+        final byte[] frames = new byte[cursor.length()];
+        cursor.buffer().getBytes(cursor.offset(), frames);
+        solo.raft.step(append(2, term + 1, 4 - fromIndex, fromIndex - 1, other.termAt(fromIndex - 1), 0, frames));
+        solo.cycle();
+    }
+
+    @Test
+    void shouldTakeTheLeadersEntryWhenItsOwnIsThatOfARepeatedRecovery()
+    {
+        final long term = 1 + (1 << 20);
+        solo.holding(1, term).start(new InMemoryCluster());
+        hearLeaderWithAnotherSecondEntry(term, 3);
+        assertEquals(List.of(1L), solo.terms());
+        hearLeaderWithAnotherSecondEntry(term, 2);
+        assertEquals(List.of(1L, term, term + 1), solo.terms());
+        assertEquals(AckKind.ACCEPTED, solo.sender.last(PeerMessage.Ack.class).kind());
+        assertEquals(List.of(), solo.refused);
+    }
+
+    @Test
+    void shouldKeepItsEntryWhenThatOfARecoveryIsCommitted()
+    {
+        final long term = 1 + (1 << 20);
+        solo.holding(1, term).config.initialCommitIndex = 2;
+        solo.start(new InMemoryCluster());
+        hearLeaderWithAnotherSecondEntry(term, 3);
+        assertEquals(List.of(1L, term), solo.terms());
+        assertEquals(AckKind.FORKED, solo.sender.last(PeerMessage.Ack.class).kind());
+    }
 }
