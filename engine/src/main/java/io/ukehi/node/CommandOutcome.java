@@ -18,6 +18,9 @@ public enum CommandOutcome
     /** Accepted, but another leader's entry was committed in its place, so it was not applied. */
     SUPERSEDED,
 
-    /** The node stopped before the command ended: it may have been applied, or may still be applied. */
+    /**
+     * The node stopped before the command ended, or a future has waited 30 seconds since the node lost its leadership.
+     * The command may have been applied, or may still be applied.
+     */
     UNKNOWN
 }

@@ -3,8 +3,10 @@ package io.ukehi.node;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -31,6 +33,9 @@ final class EmbeddedCommands
         boolean propose(long correlationId, DirectBuffer payload, int offset, int length);
     }
 
+    /** How long futures wait after the end of leadership for a leader that decides about their commands. */
+    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+
     private static final int COMMAND_TYPE = 1;
     private static final int SESSION_ID_OFFSET = CommandEntryDecoder.sessionIdEncodingOffset();
     private static final int CORRELATION_ID_OFFSET = CommandEntryDecoder.correlationIdEncodingOffset();
@@ -45,6 +50,10 @@ final class EmbeddedCommands
     private final CommandListener listener;
     private final ErrorHandler errors;
     private Proposer proposer;
+    private boolean wasLeading;
+    /** Commands below this id were taken before leadership ended at that time; 0 if none of them waits. */
+    private long orphanedBelow;
+    private long orphanedNs;
     private volatile boolean isClosed;
 
     /**
@@ -175,6 +184,31 @@ final class EmbeddedCommands
     {
         proposer = to;
         return ring.controlledRead(handler, limit);
+    }
+
+    /**
+     * Duty-cycle thread: ends the futures of a leadership as unknown if it has been over for {@link #PATIENCE_NS}. They
+     * stay in the map, so that a later outcome does not go to the listener.
+     */
+    void doTimeouts(final boolean isLeading, final long nowNs)
+    {
+        if (isLeading != wasLeading)
+        {
+            wasLeading = isLeading;
+            orphanedBelow = isLeading ? 0 : nextCorrelationId.get();
+            orphanedNs = nowNs;
+        }
+        if (0 != orphanedBelow && nowNs - orphanedNs >= PATIENCE_NS)
+        {
+            for (final Map.Entry<Long, CompletableFuture<CommandResult>> open : futures.entrySet())
+            {
+                if (open.getKey() < orphanedBelow)
+                {
+                    open.getValue().complete(new CommandResult(CommandOutcome.UNKNOWN, 0, 0, new byte[0]));
+                }
+            }
+            orphanedBelow = 0;
+        }
     }
 
     private ControlledMessageHandler.Action onMessage(

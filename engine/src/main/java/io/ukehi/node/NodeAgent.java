@@ -190,6 +190,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             workCount += clients.keepSessions(nowNs);
         }
         workCount += replica.doWork();
+        commands.doTimeouts(Role.LEADER == raft.role(), nowNs);
         final int backgroundWork = replica.doBackgroundWork();
         hasBackgroundWork = backgroundWork >= 0;
         workCount += Math.max(0, backgroundWork);

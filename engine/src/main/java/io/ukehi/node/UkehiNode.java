@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.Codes;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.raft.MemberState;
@@ -92,7 +93,8 @@ public final class UkehiNode implements AutoCloseable
      * they are asynchronous, and must not block.
      * <p>
      * In the first 15 seconds after the launch, a command waits until the node knows its first leader. Later commands
-     * of {@link #offer} wait behind it.
+     * of {@link #offer} wait behind it. If the node loses its leadership and does not learn the outcome within 30
+     * seconds, the future completes with {@link CommandOutcome#UNKNOWN}.
      */
     public CompletableFuture<CommandResult> submit(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -169,7 +171,8 @@ public final class UkehiNode implements AutoCloseable
      * @param buffer      with the query, which is copied.
      * @param offset      of the question in bytes.
      * @param length      of the question in bytes.
-     * @return the answer, or the reason why there is none; never completed with an exception.
+     * @return the answer, or the reason why there is none; never completed with an exception. A query that the member
+     * cannot answer, as when it is cut off, ends with {@link QueryCode#REJECTED_TOO_STALE} after 5 to 10 seconds.
      */
     public CompletableFuture<QueryResult> query(
         final Consistency consistency,

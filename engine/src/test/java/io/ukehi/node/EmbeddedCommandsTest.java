@@ -346,4 +346,22 @@ class EmbeddedCommandsTest
     {
         return future.exceptionNow() instanceof RefusedCommandException refused && UkehiNode.CLOSED == refused.code();
     }
+
+    @Test
+    void shouldEndAFutureAsUnknownAndOnlyOnceWhenLeadershipHasLongBeenOver()
+    {
+        commands.doTimeouts(true, 0);
+        final CompletableFuture<CommandResult> orphan = commands.submit(command, 0, 1);
+        commands.doTimeouts(true, 2 * EmbeddedCommands.PATIENCE_NS);
+        commands.doTimeouts(false, 2 * EmbeddedCommands.PATIENCE_NS);
+        commands.doTimeouts(false, 3 * EmbeddedCommands.PATIENCE_NS - 1);
+        assertFalse(orphan.isDone());
+        final CompletableFuture<CommandResult> later = commands.submit(command, 0, 1);
+        commands.doTimeouts(false, 3 * EmbeddedCommands.PATIENCE_NS);
+        assertEquals(CommandOutcome.UNKNOWN, orphan.getNow(null).outcome());
+
+        commands.poll(this::commitAll, 10);
+        assertTrue(later.getNow(null).isCommitted());
+        assertEquals(Map.of(), ends);
+    }
 }

@@ -9,11 +9,13 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.statemachine.QueryFailedException;
+import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
@@ -33,6 +35,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * time, a state with that index is not older than that time. Heartbeats do not prove this: they may be delayed, or come
  * from a deposed leader. So this node asks the leader too if it cannot answer a query of bounded age.
  * <p>
+ * No query waits for ever, although the leader may not hear this node, or the entries of a verdict may not come. A
+ * sweep notes which queries wait. Those that still wait after {@link #SWEEP_INTERVAL_NS} are rejected, and the next
+ * sweep follows when all have ended. So a query needs no time of its own, and ends within two intervals.
+ * <p>
  * Duty-cycle thread. Allocates nothing after construction, except for a query that fails.
  */
 final class PendingReads
@@ -40,6 +46,7 @@ final class PendingReads
     /** In place of a verdict's index: the tickets are lost. */
     static final long LOST = -1;
 
+    private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     /** Room for verdicts, a power of two. */
     private static final int MAX_VERDICTS = 64;
     private static final int CLIENT_OFFSET = 0;
@@ -60,6 +67,7 @@ final class PendingReads
     private final OneToOneRingBuffer arrived;
     private final ControlledMessageHandler onWaiting = this::onWaiting;
     private final ControlledMessageHandler onArrived = this::onArrived;
+    private final MessageHandler onOverdue = this::onOverdue;
     private final long[] verdictTickets = new long[MAX_VERDICTS];
     private final long[] verdictIndexes = new long[MAX_VERDICTS];
     private final long[] verdictSinceNs = new long[MAX_VERDICTS];
@@ -69,6 +77,10 @@ final class PendingReads
     private boolean isBeyond;
     /** Position up to which queries had arrived before this cycle read its time. */
     private long arrivedBefore;
+    private long sweptNs;
+    /** Positions up to which queries were waiting at the last sweep, and at the one before. */
+    private long sweptTo;
+    private long overdueTo;
     private long freshNs;
     private boolean isFreshKnown;
     /** As {@link Replica#confirmedTicket()}. */
@@ -229,6 +241,39 @@ final class PendingReads
             workCount += arrived.controlledRead(onArrived, limit - workCount);
         }
         return workCount;
+    }
+
+    /** Rejects the queries that have waited too long. Returns work done. */
+    int doTimeouts(final long nowNs)
+    {
+        if (sweptTo <= waiting.consumerPosition() || nowNs - sweptNs >= SWEEP_INTERVAL_NS)
+        {
+            overdueTo = sweptTo;
+            sweptTo = waiting.producerPosition();
+            sweptNs = nowNs;
+        }
+        return rejectTo(overdueTo, waiting);
+    }
+
+    /** In place of {@link #doWork()} while a snapshot is loaded, which may take long. Returns work done. */
+    int doWithoutState(final long nowNs)
+    {
+        return rejectTo(arrived.producerPosition(), arrived) + doTimeouts(nowNs);
+    }
+
+    private int rejectTo(final long position, final OneToOneRingBuffer ring)
+    {
+        int workCount = 0;
+        while (ring.consumerPosition() < position && workCount < limit)
+        {
+            workCount += ring.read(onOverdue, 1);
+        }
+        return workCount;
+    }
+
+    private void onOverdue(final int type, final MutableDirectBuffer buffer, final int offset, final int length)
+    {
+        reject(buffer, offset, QueryCode.REJECTED_TOO_STALE);
     }
 
     private void onFresh(final long sinceNs)

@@ -248,7 +248,7 @@ public final class Replica
         if (isLoading())
         {
             final int loaded = snapshots.doLoad(raft, nowNs);
-            return isRecovering ? loaded : loaded + doRaft();
+            return isRecovering ? loaded : loaded + doRaft() + reads.doWithoutState(nowNs);
         }
         if (isRecovering)
         {
@@ -262,6 +262,7 @@ public final class Replica
             return workCount;
         }
         workCount += apply() + reads.doWork() + timers.doWork(nowNs);
+        workCount += reads.doTimeouts(nowNs);
         return null == snapshots ? workCount : workCount + snapshots.doWork(raft, nowNs);
     }
 

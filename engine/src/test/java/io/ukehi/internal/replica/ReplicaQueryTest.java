@@ -405,4 +405,51 @@ class ReplicaQueryTest
         cycle(0);
         assertEquals(List.of("1 REJECTED_UNSUPPORTED"), ends);
     }
+
+    /** Time passes, and the leader stays in contact. Returns what has ended meanwhile. */
+    private List<String> hearLeaderFor(final long seconds)
+    {
+        for (int i = 0; i < 10 * seconds; i++)
+        {
+            replica.raft().step(heartbeat(2, TERM_OF_OTHERS, ++lastId, 1));
+            cycle(100 * MS);
+        }
+        return ends;
+    }
+
+    @Test
+    void shouldEndAQueryInTimeWhenTheLeaderDoesNotHearItsFollower()
+    {
+        start(0, 1000);
+        cycle(MS);
+        follow(1, 1);
+        ask(Consistency.FOLLOWER);
+        ask(Consistency.STALE);
+        assertEquals(List.of(), hearLeaderFor(4));
+        assertEquals(List.of("1 REJECTED_TOO_STALE", "2 REJECTED_TOO_STALE"), hearLeaderFor(6));
+    }
+
+    @Test
+    void shouldEndAQueryInTimeWhenAFollowerIsCutOffBeforeItHasTheEntries()
+    {
+        start(0, 1000);
+        cycle(MS);
+        follow(1, 1);
+        ask(Consistency.FOLLOWER);
+        cycle(MS);
+        answerRequest(3);
+        for (int i = 0; i < 100; i++)
+        {
+            cycle(100 * MS);
+        }
+        assertEquals(List.of("1 REJECTED_TOO_STALE"), ends);
+
+        replica.raft().step(heartbeat(2, TERM_OF_OTHERS, 1, 1));
+        follow(3, 3);
+        ask(Consistency.FOLLOWER);
+        cycle(MS);
+        answerRequest(3);
+        cycle(MS);
+        assertEquals(List.of("1 REJECTED_TOO_STALE", "b=3@3"), ends);
+    }
 }
