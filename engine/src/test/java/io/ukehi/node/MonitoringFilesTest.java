@@ -119,8 +119,9 @@ class MonitoringFilesTest
         assertEquals(List.of(), problems);
 
         final Set<String> served = names("# TYPE (\\w+)", metrics);
-        // They have no value before a snapshot moves or a message is dropped.
-        served.addAll(List.of("ukehi_snapshot_progress_ratio", "ukehi_messages_dropped_total"));
+        // They have no value before a snapshot moves or a message is dropped or refused.
+        served.addAll(
+            List.of("ukehi_snapshot_progress_ratio", "ukehi_messages_dropped_total", "ukehi_messages_refused_total"));
         assertEquals(served, names("`(ukehi_\\w+)`", Manual.section(Manual.page("monitoring.md"), "Metrics")));
     }
 

@@ -17,6 +17,7 @@ import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -39,6 +40,7 @@ abstract class PushHarness
     private SegmentedLog wal;
     private SnapshotStore store;
     Replica replica;
+    QueryFailedException queryFailure;
     Echo echo;
     long session;
     private long sequence;
@@ -115,6 +117,12 @@ abstract class PushHarness
 
     private final class Told extends IgnoringListener
     {
+        @Override
+        public void onQueryFailed(final QueryFailedException failure)
+        {
+            queryFailure = failure;
+        }
+
         @Override
         public void onSessionOpened(final long clientId, final SessionState opened)
         {

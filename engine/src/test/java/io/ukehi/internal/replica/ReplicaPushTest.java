@@ -3,14 +3,12 @@ package io.ukehi.internal.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.statemachine.Services;
-import io.ukehi.statemachine.StateMachineException;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -78,11 +76,12 @@ class ReplicaPushTest extends PushHarness
     }
 
     @Test
-    void shouldStopWhenAQuerySendsAMessage()
+    void shouldFailTheQueryAndSendNothingWhenItSendsAMessage()
     {
         start();
         replica.query(1, 1, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(new byte[1]), 0, 1);
-        final StateMachineException thrown = assertThrows(StateMachineException.class, this::settle);
-        assertInstanceOf(IllegalStateException.class, thrown.getCause());
+        settle();
+        assertInstanceOf(IllegalStateException.class, queryFailure.getCause());
+        assertEquals(0, replica.pushes().lastOfTopic(TOPIC));
     }
 }

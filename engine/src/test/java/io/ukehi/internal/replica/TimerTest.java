@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.ukehi.internal.raft.PeerMessage;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
@@ -97,6 +99,7 @@ class TimerTest
         private final Alarms alarms = new Alarms();
         private final Replica replica;
         private boolean isDown;
+        private QueryFailedException queryFailure;
 
         private Member(final int id)
         {
@@ -122,6 +125,12 @@ class TimerTest
                 inbox.poll().deliver(replica.raft());
             }
             replica.doWork();
+        }
+
+        @Override
+        public void onQueryFailed(final QueryFailedException failure)
+        {
+            queryFailure = failure;
         }
     }
 
@@ -196,12 +205,12 @@ class TimerTest
 
     /** A query that changed something would change one replica alone. */
     @Test
-    void shouldStopTheReplicaWhenAQueryWantsATimer()
+    void shouldFailTheQueryWhenItWantsATimer()
     {
         pass(2 * SECOND);
         final Replica leading = leader().replica;
         leading.query(1, 1, Consistency.STALE, Long.MAX_VALUE, command, 0, 1);
-        final Exception refusal = assertThrows(RuntimeException.class, () -> pass(SECOND));
-        assertTrue(refusal.getCause() instanceof IllegalStateException, refusal::toString);
+        pass(SECOND);
+        assertInstanceOf(IllegalStateException.class, leader().queryFailure.getCause());
     }
 }
