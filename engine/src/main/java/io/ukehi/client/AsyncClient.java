@@ -28,8 +28,11 @@ import org.agrona.ErrorHandler;
  * fails beyond that.
  * <p>
  * <b>Callbacks</b> must be thread-safe: they run on a second thread of the client, or on a thread that attaches one to
- * a completed future or waits for it. If one blocks for a second,
- * the client reports its stack to {@link ClientContext#errorHandler()}, and goes on with the others on a new thread.
+ * a completed future or waits for it. If one blocks for a second, the client reports its stack to
+ * {@link ClientContext#errorHandler()}, and goes on with the others on a new thread. If callbacks together hold up a
+ * future for half the message timeout, or keep blocking for two seconds, the client reports that too, and completes the
+ * waiting futures in any order. Each callback that waits then has a thread. Beyond 4,096 these are virtual threads, and
+ * their calls count as under way until the callbacks return.
  * <p>
  * <b>Every future ends.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied. After
  * any other {@link UkehiClientException} it was not. To cancel a future stops only a call that has not been sent.
@@ -62,13 +65,8 @@ public final class AsyncClient implements AutoCloseable
         maxCount = ctx.maxOutstanding();
         timeoutNs = ctx.messageTimeoutNs();
         errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
-        callbacks = new Callbacks(errors);
-        calls = new AsyncCalls(core, ctx, (length, completion) -> callbacks.add(() ->
-        {
-            // Only now, so that slow callbacks hold back the callers.
-            free(length);
-            completion.run();
-        }));
+        callbacks = new Callbacks(errors, this::free, timeoutNs, Callbacks.MAX_PLATFORM_THREADS);
+        calls = new AsyncCalls(core, ctx, callbacks::add);
     }
 
     /** Opens a client and waits until it has found a leader. Throws what {@link UkehiClient#connect} throws. */
@@ -226,12 +224,12 @@ public final class AsyncClient implements AutoCloseable
         {
             while (!isClosed && cycle())
             {
-                callbacks.watch();
+                callbacks.watch(System.nanoTime());
             }
             final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
             while (!calls.isEmpty() && System.nanoTime() - deadlineNs < 0 && cycle())
             {
-                callbacks.watch();
+                callbacks.watch(System.nanoTime());
             }
         }
         catch (final Throwable ex)

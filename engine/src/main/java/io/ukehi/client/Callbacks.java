@@ -1,140 +1,257 @@
 package io.ukehi.client;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import org.agrona.ErrorHandler;
 
 /**
- * Completes the futures of an {@link AsyncClient} in order, on a thread of its own. So the program's callbacks never
- * keep the client from its session. A callback that blocks may wait for a future behind it in the queue, so the
- * client's thread watches this one and replaces it. The client's thread calls all methods but {@link #isCurrentThread}.
+ * Completes the futures of an {@link AsyncClient} in order, on a worker thread. So the program's callbacks never keep
+ * the client from its session. A callback that blocks may wait for a future behind it in the queue, so the client's
+ * thread watches the worker:
+ * <ul>
+ * <li>If one callback blocks for a second, a new worker goes on with the others, still in order.
+ * <li>If a task has waited for half the message timeout, or callbacks go on blocking, all tasks in the queue are late.
+ * Helpers run them in any order. Each helper starts the next one before it runs a task, so no late task waits for
+ * another.
+ * </ul>
+ * The threads are platform threads, because JDK 21 lets a few virtual ones that wait in a monitor stop all others. Only
+ * those beyond a limit are virtual. Their calls keep their room until the callbacks return, which limits them too.
+ * <p>
+ * The client's thread calls all methods but {@link #isCurrentThread}.
  */
 final class Callbacks
 {
+    static final int MAX_PLATFORM_THREADS = 4096;
+
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** A longer time between two checks was a pause of the whole process, and no fault of a callback. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final String THREAD_NAME = "ukehi-client-callbacks";
+    private static final int NO_CALL = -1;
+    private static final ThreadLocal<Callbacks> OWNER = new ThreadLocal<>();
 
-    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    /** @param addedNs by {@link #watchedNs}. */
+    private record Task(int length, Runnable completion, long addedNs)
+    {
+    }
+
+    private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
+    private final Queue<Task> late = new ConcurrentLinkedQueue<>();
     /** The task that runs. The worker that finds another one here after its task has been replaced. */
-    private final AtomicReference<Runnable> running = new AtomicReference<>();
+    private final AtomicReference<Task> running = new AtomicReference<>();
+    /** Whether a helper is about to look at the late tasks. */
+    private final AtomicBoolean isHelperStarting = new AtomicBoolean();
+    private final AtomicInteger helperCount = new AtomicInteger();
+    private final AtomicInteger platformCount = new AtomicInteger();
     private final ErrorHandler errors;
+    private final IntConsumer room;
+    private final long patienceNs;
+    private final int platformLimit;
     /** Null before the first task. */
-    private Worker worker;
-    private Runnable watched;
-    private long checkedNs;
+    private Thread worker;
+    private Task watched;
+    private long checkedNs = System.nanoTime();
+    /** A clock that leaves out the pauses of the process. */
+    private long watchedNs;
     private long blockedNs;
     private volatile boolean isFinished;
 
-    Callbacks(final ErrorHandler errors)
+    /** @param room frees the room of a call with a length. */
+    Callbacks(final ErrorHandler errors, final IntConsumer room, final long messageTimeoutNs, final int platformLimit)
     {
         this.errors = errors;
+        this.room = room;
+        this.platformLimit = platformLimit;
+        patienceNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
     }
 
-    /** @param task another object at each call. */
-    void add(final Runnable task)
+    /** @param completion completes the future of a call with this length. */
+    void add(final int length, final Runnable completion)
     {
-        tasks.add(task);
+        tasks.add(new Task(length, completion, watchedNs));
         if (null == worker)
         {
-            startWorker();
+            worker = start(this::work);
         }
-    }
-
-    private void startWorker()
-    {
-        worker = new Worker();
-        worker.start();
     }
 
     /** Any thread. Whether the caller is a callback. */
     boolean isCurrentThread()
     {
-        return Thread.currentThread() instanceof Worker current && current.owner == this;
+        return this == OWNER.get();
     }
 
-    /** Replaces a thread that is blocked in a callback, and reports where. */
-    void watch()
+    /** Keeps callbacks that wait from holding up the others, and reports where they wait. */
+    void watch(final long nowNs)
     {
-        final Runnable task = running.get();
-        final long nowNs = System.nanoTime();
-        blockedNs = null != task && task == watched ? blockedNs + Math.min(nowNs - checkedNs, MAX_STEP_NS) : 0;
-        watched = task;
+        if (nowNs - checkedNs < CHECK_NS)
+        {
+            return;
+        }
+        final long stepNs = Math.min(nowNs - checkedNs, MAX_STEP_NS);
+        final Task task = running.get();
+        final Task next = tasks.peek();
         checkedNs = nowNs;
+        watchedNs += stepNs;
+        blockedNs = null != task && task == watched ? blockedNs + stepNs : 0;
+        watched = task;
+        final long waitedNs = null == next ? 0 : watchedNs - next.addedNs;
+        // A long queue of quick callbacks keeps its order for as long as the timeout allows.
+        if (waitedNs >= patienceNs || waitedNs >= 2 * BLOCKED_NS && blockedNs >= MAX_STEP_NS)
+        {
+            final StackTraceElement[] place = worker.getStackTrace();
+            spread();
+            report("callbacks have delayed the client's other futures by " + TimeUnit.NANOSECONDS.toMillis(waitedNs) +
+                " ms, so these complete in any order. The latest callback is at this place", place);
+        }
         if (blockedNs >= BLOCKED_NS && running.compareAndSet(task, null))
         {
-            final UkehiClientException report = new UkehiClientException("a callback has blocked the client's other " +
-                "futures for a second, at this place: give it an executor, as with thenApplyAsync");
-            report.setStackTrace(worker.getStackTrace());
-            startWorker();
-            try
-            {
-                errors.onError(report);
-            }
-            catch (final RuntimeException ignore)
-            {
-                // A handler that throws must not end the client, and nobody else could be told.
-            }
+            final StackTraceElement[] place = worker.getStackTrace();
+            worker = start(this::work);
+            report("a callback has blocked the client's other futures for a second, at this place", place);
         }
     }
 
-    /** Runs the remaining tasks, and ends the thread. After a second each gets a thread, so none blocks another. */
+    private void report(final String what, final StackTraceElement[] place)
+    {
+        final UkehiClientException report =
+            new UkehiClientException(what + ": give it an executor, as with thenApplyAsync");
+        report.setStackTrace(place);
+        try
+        {
+            errors.onError(report);
+        }
+        catch (final RuntimeException ignore)
+        {
+            // A handler that throws must not end the client, and nobody else could be told.
+        }
+    }
+
+    /** Hands all tasks in the queue to helpers. */
+    private void spread()
+    {
+        tasks.drainTo(late);
+        addHelper();
+    }
+
+    /** Runs the remaining tasks, and ends the worker. After a second they are late, so none blocks another. */
     void finish()
     {
-        add(() -> isFinished = true);
+        add(NO_CALL, () -> isFinished = true);
         final long startNs = System.nanoTime();
         while (!isFinished && System.nanoTime() - startNs < BLOCKED_NS)
         {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        final List<Thread> threads = new ArrayList<>();
-        for (Runnable task = tasks.poll(); null != task; task = tasks.poll())
-        {
-            threads.add(Thread.startVirtualThread(task));
-        }
-        while (threads.stream().anyMatch(Thread::isAlive) && System.nanoTime() - startNs < 2 * BLOCKED_NS)
+        spread();
+        while (helperCount.get() > 0 && System.nanoTime() - startNs < 2 * BLOCKED_NS)
         {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         isFinished = true;
         // Wakes a worker that waits for a task.
-        tasks.add(() -> {});
+        add(NO_CALL, () -> {});
     }
 
-    private final class Worker extends Thread
+    private void work()
     {
-        private final Callbacks owner = Callbacks.this;
-
-        Worker()
+        boolean isInCharge = true;
+        while (isInCharge && !isFinished)
         {
-            super("ukehi-client-callbacks");
-            // A callback that blocks for ever must not keep the process alive.
-            setDaemon(true);
-        }
-
-        @Override
-        public void run()
-        {
-            boolean isInCharge = true;
-            while (isInCharge && !isFinished)
+            try
             {
-                try
-                {
-                    final Runnable task = tasks.take();
-                    running.set(task);
-                    task.run();
-                    isInCharge = running.compareAndSet(task, null);
-                }
-                catch (final InterruptedException ignore)
-                {
-                    // A callback has left the flag set. The other futures must still end.
-                }
+                final Task task = tasks.take();
+                running.set(task);
+                run(task);
+                isInCharge = running.compareAndSet(task, null);
+            }
+            catch (final InterruptedException ignore)
+            {
+                // A callback has left the flag set. The other futures must still end.
             }
         }
+    }
+
+    /** Any thread. */
+    private void addHelper()
+    {
+        if (!late.isEmpty() && isHelperStarting.compareAndSet(false, true))
+        {
+            helperCount.incrementAndGet();
+            start(this::help);
+        }
+    }
+
+    private void help()
+    {
+        isHelperStarting.set(false);
+        for (Task task = late.poll(); null != task; task = late.poll())
+        {
+            addHelper();
+            run(task);
+            // The next callback must not find a flag that this one has left set.
+            Thread.interrupted();
+        }
+        helperCount.decrementAndGet();
+    }
+
+    private void run(final Task task)
+    {
+        if (Thread.currentThread().isVirtual())
+        {
+            task.completion.run();
+            free(task);
+        }
+        else
+        {
+            // Not before its turn, so that slow callbacks hold back the callers.
+            free(task);
+            task.completion.run();
+        }
+    }
+
+    private void free(final Task task)
+    {
+        if (NO_CALL != task.length)
+        {
+            room.accept(task.length);
+        }
+    }
+
+    /** Any thread. */
+    private Thread start(final Runnable body)
+    {
+        final Runnable owned = () ->
+        {
+            OWNER.set(this);
+            body.run();
+        };
+        try
+        {
+            if (platformCount.incrementAndGet() <= platformLimit)
+            {
+                // A callback that blocks for ever must not keep the process alive.
+                return Thread.ofPlatform().name(THREAD_NAME).daemon().start(() ->
+                {
+                    owned.run();
+                    platformCount.decrementAndGet();
+                });
+            }
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The system allows this process fewer threads than the limit.
+        }
+        platformCount.decrementAndGet();
+        return Thread.ofVirtual().name(THREAD_NAME).start(owned);
     }
 }

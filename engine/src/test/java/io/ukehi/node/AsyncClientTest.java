@@ -202,6 +202,23 @@ class AsyncClientTest
     }
 
     @Test
+    void shouldEndAnotherCallWhenManyCallbacksWaitForCallsBehindIt() throws Exception
+    {
+        client = AsyncClient.connect(start(1));
+        gate.drainPermits();
+        final List<Future<CommandReply>> waiting = new ArrayList<>();
+        for (int i = 0; i < 200; i++)
+        {
+            waiting.add(client.submit(FIRST).thenApply(ignored -> client.submit(FIRST).join()));
+        }
+        final Future<CommandReply> other = client.submit(FIRST);
+        gate.release(401);
+
+        assertEquals(201, count(other.get(20, SECONDS).reply()));
+        TestCluster.await(() -> waiting.stream().allMatch(Future::isDone));
+    }
+
+    @Test
     void shouldLetCommandsWaitBeyondTheTimeoutWhileTheClusterCommitsOthers() throws Exception
     {
         cluster = new TestCluster(directory, 1)
