@@ -8,12 +8,16 @@ import io.ukehi.internal.client.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
 /** The exceptions of calls that fail. Their messages tell people what each member has said, and the remedy. */
 final class Explanations
 {
+    private static final String REFUSED = "the members refuse this client, which has no role now:";
+    private static final String RAISE = "raise its role in the members' file roles, or give it another certificate";
+
     private Explanations()
     {
     }
@@ -38,8 +42,31 @@ final class Explanations
 
     static UkehiClientException readOnly()
     {
-        return new UkehiClientException("this client has the role read, and sessions and commands need the role " +
-            "write: give it another certificate, or open it with openForQueries");
+        return new UkehiClientException("this client has the role read or none, and sessions and commands need the " +
+            "role write: correct the members' file roles, renew its certificate or give it another one, or open it " +
+            "with openForQueries");
+    }
+
+    /** As {@link #readOnly()}, with what the members have said. */
+    static UkehiClientException readOnly(final ClientCore core)
+    {
+        final String refusal = core.transport.port.refusal();
+        return new UkehiClientException(null != refusal ? REFUSED + refusal : "this client has the role read, and " +
+            "sessions and commands need the role write: " + RAISE + ", or open it with openForQueries" + keys(core));
+    }
+
+    /** Throws if the members refuse the client, so that a call need not wait for its timeout. */
+    static void checkAdmitted(final ClientCore core)
+    {
+        if (null != core.transport.port.refusal())
+        {
+            throw readOnly(core);
+        }
+    }
+
+    private static String keys(final ClientCore core)
+    {
+        return Objects.requireNonNullElse(core.transport.port.keyProblems(), "");
     }
 
     static UkehiClientException tooLarge(final ClientCore core, final int length)
@@ -51,9 +78,16 @@ final class Explanations
     static UkehiClientException unknown(
         final ClientCore core, final ClientContext ctx, final long correlationId, final long waitedNs)
     {
+        final String refusal = core.transport.port.refusal();
+        if (null != refusal || core.transport.port.isReadOnly())
+        {
+            return new OutcomeUnknownException(correlationId, "no reply came, and " + (null != refusal ?
+                REFUSED + refusal : "this client has the role read now, while commands need the role write: " +
+                RAISE + keys(core)));
+        }
         final String what = waitedNs < ctx.messageTimeoutNs() ?
             "the client's session ended before the reply came" : "no reply" + within(ctx.messageTimeoutNs());
-        return new OutcomeUnknownException(correlationId, !core.session.isStorageFull() ? what :
+        return new OutcomeUnknownException(correlationId, !core.session.isStorageFull() ? what + keys(core) :
             what + ": the leader's storage takes no writes: make room on its disk (REJECTED_STORAGE)");
     }
 
@@ -115,9 +149,7 @@ final class Explanations
     /** What is known of each member, one line each. */
     static String members(final ClientCore core)
     {
-        final String keys = core.transport.port.keyProblems();
-        return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) +
-            (null == keys ? "" : keys);
+        return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) + keys(core);
     }
 
     private static String state(final ClientCore core, final Member member)

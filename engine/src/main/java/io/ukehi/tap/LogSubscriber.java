@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.push.Position;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -187,7 +188,8 @@ public final class LogSubscriber implements AutoCloseable
     /** What each member has answered last, a line for each, for people. */
     public String describeMembers()
     {
-        return link.transport.members.describe(member -> member.remark);
+        return link.transport.members.describe(member -> member.remark) +
+            Objects.requireNonNullElse(link.transport.port.keyProblems(), "");
     }
 
     /** Idempotent. If a listener calls this, nothing more is delivered, and it takes effect at the end of the poll. */

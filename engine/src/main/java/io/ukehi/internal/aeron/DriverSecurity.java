@@ -12,6 +12,7 @@ import io.ukehi.internal.security.KeyLink;
 import io.ukehi.internal.security.KeyPort;
 import io.ukehi.internal.security.Keyring;
 import io.ukehi.internal.security.Partner;
+import io.ukehi.internal.security.Rights;
 import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -230,16 +231,30 @@ public final class DriverSecurity implements AutoCloseable
         return new KeyLink(keyring, sealer.isPlainAllowed, problems);
     }
 
-    /** Why members give no keys, a line each; empty if all do. Any thread. */
+    /** Why members give no keys, or no longer let this client write, a line each; empty if all is well. Any thread. */
     public String problems()
     {
-        return String.join("", problems.values().stream().sorted().map(problem -> "\n" + problem).toList());
+        return String.join("", problems.values().stream().sorted().map(problem -> "\n" + problem).toList()) +
+            keyring.rights.lowerings();
     }
 
-    /** See {@link Keyring#isReadOnly}. */
+    /** See {@link Rights#isReadOnly}. */
     public boolean isReadOnly()
     {
-        return keyring.isReadOnly();
+        return keyring.rights.isReadOnly();
+    }
+
+    /** See {@link Rights#refusal}. */
+    public String refusal()
+    {
+        return keyring.rights.refusal();
+    }
+
+    /** Tells a member's log that a client lacks a role. A text is reported at most once a minute. */
+    public void onForbidden(final ClientIdentity client, final ClientIdentity.Role needed)
+    {
+        keyring.warn("'" + client.name() + "' has the role " + client.role() +
+            ", so this member refuses its requests that need the role " + needed);
     }
 
     public boolean isPlainAllowed()

@@ -131,6 +131,7 @@ final class SealedSends
     /** After the socket is closed. */
     void close()
     {
+        member.close();
         BufferUtil.free(batch);
         batch = null;
     }

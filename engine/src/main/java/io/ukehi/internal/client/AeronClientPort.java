@@ -210,6 +210,12 @@ public final class AeronClientPort implements ClientPort
     }
 
     @Override
+    public String refusal()
+    {
+        return null == link.security ? null : link.security.refusal();
+    }
+
+    @Override
     public String keyProblems()
     {
         return null == link.security ? null : link.security.problems();

@@ -69,10 +69,16 @@ public interface ClientPort extends AutoCloseable
     /** Any thread: ends the sleep of the client's thread in {@link #idleStrategy()}. */
     void wake();
 
-    /** Whether the members let this client only read. */
+    /** Whether the members take no commands of this client: it has the role read, or there is a {@link #refusal}. */
     boolean isReadOnly();
 
-    /** Why members give no keys, a line each; empty if all do, and null with security off. */
+    /** Why all members refuse this client after they have admitted it, a line each; null if they do not. */
+    default String refusal()
+    {
+        return null;
+    }
+
+    /** Why members give no keys or have lowered the role, a line each; may be empty, and is null with security off. */
     String keyProblems();
 
     /** Whether the application has closed its Aeron client, which ends this client. */

@@ -6,6 +6,7 @@ import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import java.util.ArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** A client's subscriptions to messages of the state machine. They follow the leader. One thread. */
@@ -17,6 +18,7 @@ public final class PushSubscriptions
     private final StreamReceiver.Requests link;
     private final long intervalNs;
     private final Consumer<Throwable> failures;
+    private Supplier<String> keyProblems = () -> null;
     private PushReceiver ofSession;
     private int lastOrdinal;
     private long identity;
@@ -66,6 +68,12 @@ public final class PushSubscriptions
         identity = ofCluster;
     }
 
+    /** Lets later subscriptions quote {@link ClientPort#keyProblems()} while they have no leader. */
+    public void keyProblems(final Supplier<String> problems)
+    {
+        keyProblems = problems;
+    }
+
     private PushReceiver add(
         final int kind,
         final long id,
@@ -76,6 +84,7 @@ public final class PushSubscriptions
     {
         final PushReceiver receiver = new PushReceiver(
             ++lastOrdinal, kind, id, from, filterOffset, filter, link, intervalNs, listener, failures);
+        receiver.keyProblems = keyProblems;
         receivers.add(receiver);
         return receiver;
     }

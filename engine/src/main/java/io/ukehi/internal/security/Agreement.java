@@ -38,6 +38,17 @@ final class Agreement
     private static final int REFUSED = 0;
     private static final int DONE = 1;
 
+    /** The member knows this process's certificate, and does not admit it. */
+    private static final class Refusal extends GeneralSecurityException
+    {
+        private static final long serialVersionUID = 1L;
+
+        Refusal()
+        {
+            super("it grants this process's certificate no role: see the member's file " + Credentials.ROLES_FILE);
+        }
+    }
+
     private final Keyring keyring;
     private final SSLSocket socket;
     private final DataInputStream in;
@@ -95,13 +106,12 @@ final class Agreement
         final int role = in.readUnsignedByte();
         if (REFUSED == role || role > Role.values().length)
         {
-            throw new GeneralSecurityException("it grants this process's certificate no role");
+            throw new Refusal();
         }
         readOffer();
         final Partner partner = keyring.admit(chain, otherProcess, keyId, secret);
         keyring.sealWith(partner, sealingKey);
-        keyring.grantedRole = Role.values()[role - 1];
-        keyring.grantedNs = System.nanoTime();
+        partner.grantedRole = Role.values()[role - 1];
         socket.getOutputStream().write(DONE);
         // To close with unread bytes would reset the connection, and the member might miss the last one.
         in.read();
@@ -162,6 +172,14 @@ final class Agreement
         final Throwable cause = rootOf(failure);
         return cause instanceof EOFException || cause instanceof SocketException ||
             cause instanceof SocketTimeoutException;
+    }
+
+    /** Whether the member has said that it does not take this process's certificate. */
+    static boolean isRefusal(final Exception failure)
+    {
+        // The JDK tells which alert it has received only in its text.
+        return failure instanceof Refusal ||
+            String.valueOf(failure.getMessage()).matches(".*Received fatal alert: .*(certificate|unknown_ca).*");
     }
 
     private static Throwable rootOf(final Throwable failure)

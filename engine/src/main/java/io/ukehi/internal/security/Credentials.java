@@ -339,6 +339,20 @@ public final class Credentials
             left.multipliedBy(4).compareTo(Duration.between(firstToEnd().getNotBefore().toInstant(), end)) < 0;
     }
 
+    /** Why others with the same authorities refuse this process now, as after its certificate's end; null if not. */
+    String ownFault()
+    {
+        try
+        {
+            verify(chain, Instant.now());
+            return null;
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            return ex.getMessage();
+        }
+    }
+
     @Override
     public String toString()
     {

@@ -34,6 +34,7 @@ public final class KeyLink
     private volatile long heardNs = System.nanoTime();
     /** Hands the fields below from the driver's thread to the asking one, and back. */
     volatile boolean isAsking;
+    volatile boolean isClosed;
     private int agreedRound;
     private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
     private long failingSinceNs;
@@ -108,6 +109,10 @@ public final class KeyLink
             isFailing = false;
             pauseNs = CONNECT_PAUSE_NS;
             problems.remove(address);
+            if (!keyring.isMember())
+            {
+                keyring.rights.onGranted(this, nameOf(address), partner.grantedRole);
+            }
         }
         catch (final IOException | GeneralSecurityException | RuntimeException ex)
         {
@@ -133,10 +138,24 @@ public final class KeyLink
         {
             partner = null;
         }
-        final String problem = "no keys from " + address.getHostString() + ":" + address.getPort() + " (TCP): " +
+        // The alert of TLS does not say what is wrong with a certificate, and a reset may overtake it.
+        final String ownFault = isConnected ? keyring.credentials.ownFault() : null;
+        final String problem = "no keys from " + nameOf(address) + " (TCP): " + (null != ownFault ? ownFault :
             Agreement.reasonOf(failure) +
-            (isConnected ? ". Its log may say more" : ". It may be down, or without security");
+            (isConnected ? ". Its log may say more" : ". It may be down, or without security"));
         problems.put(address, problem);
+        // A member that still answers with the earlier keys also goes by the earlier role.
+        if (askedNs - heardNs > SILENCE_NS || null == partner())
+        {
+            if (null != ownFault || Agreement.isRefusal(failure))
+            {
+                keyring.rights.onRefused(this, problem);
+            }
+            else
+            {
+                keyring.rights.onGone(this);
+            }
+        }
         final boolean isLasting = isConnected && !Agreement.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS;
         // A client does without a silent member, and so does a switch to or from security. But keys in use will end.
         final boolean isInUse = null != partner() && askedNs - heardNs <= SILENCE_NS;
@@ -144,5 +163,17 @@ public final class KeyLink
         {
             keyring.warn(problem);
         }
+    }
+
+    private static String nameOf(final InetSocketAddress address)
+    {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /** This process sends no more datagrams through the link's socket. */
+    public void close()
+    {
+        isClosed = true;
+        keyring.rights.onGone(this);
     }
 }

@@ -39,7 +39,8 @@ public final class Keyring implements AutoCloseable
     /** A key that is not the newest ends after so long without a datagram. */
     private static final long OLD_KEY_NS = MINUTES.toNanos(1);
     private static final long FORGET_NS = MINUTES.toNanos(10);
-    private static final long ROLE_NS = SECONDS.toNanos(1);
+    /** A process that runs sends more often. The keys of one that has ended are worth no warning. */
+    private static final long IN_USE_NS = SECONDS.toNanos(5);
     private static final int MAX_KEYS_OF_PARTNER = 8;
     /** Strangers can cause warnings, so there are at most so many in a minute. */
     private static final int MAX_WARNINGS = 32;
@@ -50,11 +51,10 @@ public final class Keyring implements AutoCloseable
     final ExecutorService workers;
     final ScheduledThreadPoolExecutor timer;
     volatile Credentials credentials;
-    /** The role that a member has last granted to this process; null before the first agreement. */
-    volatile ClientIdentity.Role grantedRole;
-    volatile long grantedNs;
     /** Links ask for new keys when this has changed. */
     final AtomicInteger round = new AtomicInteger();
+    /** Of a client. */
+    public final Rights rights = new Rights(round);
     private final Path directory;
     private final int partnerLimit;
     private final ErrorHandler errors;
@@ -63,7 +63,6 @@ public final class Keyring implements AutoCloseable
     /** Replaced as a whole. */
     private volatile Int2ObjectHashMap<DatagramKey.Opening> keys = new Int2ObjectHashMap<>();
     private long partnerCount;
-    private long askedAgainNs = System.nanoTime() - 2 * ROLE_NS;
     private Credentials.Texts lastRead;
     private boolean hasReadFailed;
 
@@ -138,29 +137,6 @@ public final class Keyring implements AutoCloseable
     public Partner partner(final long number)
     {
         return partners.get(number);
-    }
-
-    /**
-     * Whether the members let this client only read. They may have raised its role since the last agreement. So if that
-     * is not recent, this asks them again, and says no until they answer, for a second at most. Client's thread.
-     */
-    public boolean isReadOnly()
-    {
-        if (ClientIdentity.Role.READ != grantedRole)
-        {
-            return false;
-        }
-        final long nowNs = System.nanoTime();
-        if (nowNs - grantedNs < ROLE_NS)
-        {
-            return true;
-        }
-        if (nowNs - askedAgainNs > 2 * ROLE_NS)
-        {
-            askedAgainNs = nowNs;
-            round.incrementAndGet();
-        }
-        return nowNs - askedAgainNs > ROLE_NS;
     }
 
     /** An id for a new opening key. */
@@ -274,6 +250,7 @@ public final class Keyring implements AutoCloseable
             {
                 partner.sealingKey = null;
             }
+            hasChanged |= dropKeysOfEndedCertificates(partner);
             // A partner that was refused may come back at once with another certificate, and still owns its streams.
             if (partner.openingKeys.isEmpty() && nowNs - partner.droppedNs > OLD_KEY_NS)
             {
@@ -283,6 +260,42 @@ public final class Keyring implements AutoCloseable
         if (hasChanged)
         {
             publishKeys();
+        }
+    }
+
+    /** Members keep each other's keys, so that a forgotten renewal does not stop the cluster at once. */
+    private boolean dropKeysOfEndedCertificates(final Partner partner)
+    {
+        final Instant now = Instant.now();
+        final boolean hasDropped = !partner.isMember() && partner.openingKeys.removeIf(key ->
+            key.chain.stream().anyMatch(certificate -> now.isAfter(certificate.getNotAfter().toInstant())) &&
+            isRefused(key, now));
+        if (hasDropped && partner.openingKeys.isEmpty())
+        {
+            dropKeys(partner);
+        }
+        else if (hasDropped)
+        {
+            partner.newestOpeningKey = partner.openingKeys.getLast();
+        }
+        return hasDropped;
+    }
+
+    /** Whether the present files refuse the certificate of a key at a time. A member reports one in use. */
+    private boolean isRefused(final DatagramKey.Opening key, final Instant time)
+    {
+        try
+        {
+            credentials.admit(key.chain, time);
+            return false;
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            if (isMember() && key == key.sender.newestOpeningKey && System.nanoTime() - key.usedNs < IN_USE_NS)
+            {
+                warn("the connections of '" + key.sender.name + "' end, because " + ex.getMessage());
+            }
+            return true;
         }
     }
 
@@ -325,9 +338,9 @@ public final class Keyring implements AutoCloseable
         credentials = next;
         for (final Partner partner : partners.values())
         {
-            if (partner.openingKeys.removeIf(key -> null == judge(key)) && partner.openingKeys.isEmpty())
+            if (partner.openingKeys.removeIf(key -> isRefused(key, key.agreed)) && partner.openingKeys.isEmpty())
             {
-                // If it still runs it asks again, and a refusal is reported then.
+                // If it still runs it asks again, and learns of the refusal.
                 dropKeys(partner);
             }
             else if (!partner.openingKeys.isEmpty())
@@ -335,7 +348,7 @@ public final class Keyring implements AutoCloseable
                 partner.newestOpeningKey = partner.openingKeys.getLast();
                 final ClientIdentity identity = judge(partner.newestOpeningKey);
                 partner.openingKeys.removeIf(key -> !identity.equals(judge(key)));
-                partner.identity = identity;
+                changeRole(partner, identity);
             }
             if (null != partner.sealingKey && !Objects.equals(partner.identity, judge(partner.sealingKey)))
             {
@@ -344,6 +357,22 @@ public final class Keyring implements AutoCloseable
         }
         publishKeys();
         round.incrementAndGet();
+    }
+
+    private void changeRole(final Partner partner, final ClientIdentity identity)
+    {
+        final ClientIdentity.Role before = partner.identity.role();
+        partner.identity = identity;
+        if (isMember() && !identity.role().includes(before))
+        {
+            warn("the role of '" + partner.name + "' is lowered from " + before + " to " + identity.role() +
+                " by the file " + Credentials.ROLES_FILE);
+            if (!identity.role().includes(ClientIdentity.Role.WRITE))
+            {
+                // No reply can tell a client of any version. But it asks a silent member for keys, and gets its role.
+                dropKeys(partner);
+            }
+        }
     }
 
     /** Null if the present files refuse the certificate of a key. One that has only expired since then passes. */

@@ -20,6 +20,8 @@ public final class Partner
     /** When its keys were last dropped, or when it came. */
     long droppedNs = System.nanoTime();
     volatile ClientIdentity identity;
+    /** The role that it has last granted to this process; null unless this process has asked it for keys. */
+    volatile ClientIdentity.Role grantedRole;
     volatile DatagramKey.Sealing sealingKey;
     volatile DatagramKey.Opening newestOpeningKey;
     /** Whether another process with its name has come since the last agreement, as after a restart. */

@@ -421,12 +421,18 @@ public final class ClientGateway implements AutoCloseable
             case OPEN_SESSION, COMMAND -> Role.WRITE;
             case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
         };
-        if (!caller.may(needed) && ClientRequest.Type.ADMIN == request.type)
+        if (caller.may(needed))
+        {
+            return true;
+        }
+        security.onForbidden(caller.identity(), needed);
+        if (ClientRequest.Type.ADMIN == request.type)
         {
             adminReply(request.clientId, request.correlationId, AdminCode.INVALID,
-                "this needs the role admin, and the client's certificate has the role " + caller.identity().role());
+                "this needs the role admin, and the client has the role " + caller.identity().role() +
+                ", by its certificate or the member's file roles");
         }
-        return caller.may(needed);
+        return false;
     }
 
     /** Returns false if the same message must be offered again. Commands that were taken are then repetitions. */

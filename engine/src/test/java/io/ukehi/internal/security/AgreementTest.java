@@ -124,7 +124,7 @@ class AgreementTest
         final int firstId = partner.sealingKey().id;
         assertEquals(new ClientIdentity("host1", Role.MEMBER), partner.identity());
         assertEquals(new ClientIdentity("shop", Role.WRITE), member.key(firstId).sender.identity());
-        assertEquals(Role.WRITE, client.grantedRole);
+        assertEquals(Role.WRITE, partner.grantedRole);
         assertEquals("rw-------",
             PosixFilePermissions.toString(Files.getPosixFilePermissions(pki.of("shop").resolve("tls.key"))));
 

@@ -25,8 +25,14 @@ public final class Pki
     /** Makes or renews the directory of a name. */
     public Path issue(final String name, final Role role) throws IOException, GeneralSecurityException
     {
-        authority.issue(of(name), new ClientIdentity(name, role),
-            Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(Duration.ofDays(365)));
+        return issue(name, role, Duration.ofDays(365));
+    }
+
+    public Path issue(final String name, final Role role, final Duration life)
+        throws IOException, GeneralSecurityException
+    {
+        authority.issue(of(name), new ClientIdentity(name, role), Instant.now().minus(Authority.CLOCK_SLACK),
+            Instant.now().plus(life));
         return of(name);
     }
 

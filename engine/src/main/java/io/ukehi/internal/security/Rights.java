@@ -1,0 +1,136 @@
+package io.ukehi.internal.security;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.ukehi.statemachine.ClientIdentity.Role;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * What the members have granted a client in their latest agreements. Each member has its own file of roles, and a
+ * client cannot know here which of them leads. So it loses a right only when no member that answers grants it. The
+ * keyring's threads report, and the client's thread asks.
+ */
+public final class Rights
+{
+    private static final long RECENT_NS = SECONDS.toNanos(1);
+
+    /** @param role null for a refusal. */
+    private record Answer(Role role, String text, long timeNs)
+    {
+    }
+
+    /** @param refusal null unless all refuse. */
+    private record Limit(String refusal, long oldestNs)
+    {
+    }
+
+    private final Map<KeyLink, Answer> answers = new HashMap<>();
+    private final AtomicInteger round;
+    private boolean wasAdmitted;
+    private boolean wasWriter;
+    /** Null while the client may write, as far as it knows. */
+    private volatile Limit limit;
+    private long askedAgainNs = System.nanoTime() - 2 * RECENT_NS;
+
+    /** @param round makes all links ask again when it changes. */
+    Rights(final AtomicInteger round)
+    {
+        this.round = round;
+    }
+
+    /** @param member its address, for people. */
+    synchronized void onGranted(final KeyLink link, final String member, final Role role)
+    {
+        wasAdmitted = true;
+        wasWriter |= role.includes(Role.WRITE);
+        put(link, new Answer(role, member + " now gives this client the role " + role +
+            ", by its certificate or that member's file " + Credentials.ROLES_FILE, System.nanoTime()));
+    }
+
+    synchronized void onRefused(final KeyLink link, final String problem)
+    {
+        // A new client waits as for a member that is down, since its name may be on the way to the files of roles.
+        if (wasAdmitted)
+        {
+            put(link, new Answer(null, problem, System.nanoTime()));
+        }
+    }
+
+    /** The member is down, or this process no longer sends to it. */
+    synchronized void onGone(final KeyLink link)
+    {
+        answers.remove(link);
+        sumUp();
+    }
+
+    private void put(final KeyLink link, final Answer answer)
+    {
+        if (!link.isClosed)
+        {
+            answers.put(link, answer);
+            sumUp();
+        }
+    }
+
+    private void sumUp()
+    {
+        final List<Answer> granted = answers.values().stream().filter(answer -> null != answer.role).toList();
+        if (answers.isEmpty() || granted.stream().anyMatch(answer -> answer.role.includes(Role.WRITE)))
+        {
+            limit = null;
+            return;
+        }
+        final long nowNs = System.nanoTime();
+        limit = new Limit(granted.isEmpty() ? linesOf(null) : null,
+            nowNs - granted.stream().mapToLong(answer -> nowNs - answer.timeNs).max().orElse(0));
+    }
+
+    private String linesOf(final Role role)
+    {
+        return answers.values().stream().filter(answer -> Objects.equals(role, answer.role))
+            .map(answer -> "\n" + answer.text).sorted().distinct().collect(Collectors.joining());
+    }
+
+    /** The members that have taken the role write away, a line each; empty if there are none. */
+    public synchronized String lowerings()
+    {
+        return wasWriter ? linesOf(Role.READ) : "";
+    }
+
+    /** Why all members refuse a client that they have once admitted, a line each; null if they do not. */
+    public String refusal()
+    {
+        final Limit present = limit;
+        return null == present ? null : present.refusal;
+    }
+
+    /**
+     * Whether the members take no commands of this client. They may have raised its role since the last agreement. So
+     * if that is not recent, this asks them again, and says no until they answer, for a second at most. A client that
+     * is refused asks every second anyway.
+     */
+    public boolean isReadOnly()
+    {
+        final Limit present = limit;
+        if (null == present)
+        {
+            return false;
+        }
+        final long nowNs = System.nanoTime();
+        if (null != present.refusal || nowNs - present.oldestNs < RECENT_NS)
+        {
+            return true;
+        }
+        if (nowNs - askedAgainNs > 2 * RECENT_NS)
+        {
+            askedAgainNs = nowNs;
+            round.incrementAndGet();
+        }
+        return nowNs - askedAgainNs > RECENT_NS;
+    }
+}
