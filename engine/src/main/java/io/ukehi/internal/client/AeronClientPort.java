@@ -1,23 +1,32 @@
 package io.ukehi.internal.client;
 
+import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.FragmentAssembler;
+import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.aeron.Outlet;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.DatagramChannel;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
  * Reaches members through Aeron: one subscription, and a publication to each member. It opens the subscription again
- * after the media driver was lost. Owned by the thread that uses the client, except for one callback on Aeron's thread.
+ * after the media driver was lost. A client that began with IPv4 alone gets a second one for its first member with
+ * IPv6. Owned by the thread that uses the client, except for one callback on Aeron's thread.
  */
 public final class AeronClientPort implements ClientPort
 {
@@ -29,6 +38,11 @@ public final class AeronClientPort implements ClientPort
     /** Interval between checks of the driver while no node is heard. */
     private static final long DRIVER_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** Interval between checks of the routes while no node is heard. */
+    private static final long ROUTE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** By the member's id. Members that are reached by IPC have none. */
+    private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final AeronLink link;
     private final Receiver receiver;
     private final ResponseAddress responseAddress;
@@ -40,9 +54,13 @@ public final class AeronClientPort implements ClientPort
         new ManyToOneConcurrentArrayQueue<>(MAX_LOST_IMAGES);
     private FragmentAssembler assembler;
     private Subscription subscription;
+    /** Null until it is needed. */
+    private Subscription v6Subscription;
+    private long v6RegistrationId = Aeron.NULL_VALUE;
     private AgentInvoker conductorInvoker;
     private boolean hasChecked;
     private long checkedNs;
+    private long routesCheckedNs;
     private boolean isLost;
 
     /** @throws RuntimeException if there is no media driver. */
@@ -53,7 +71,7 @@ public final class AeronClientPort implements ClientPort
         fragmentLimit = settings.fragmentLimit();
         responseStreamId = settings.responseStreamId() > 0 ?
             settings.responseStreamId() : ThreadLocalRandom.current().nextInt(DRAWN_STREAM_ID_MIN, Integer.MAX_VALUE);
-        responseAddress = ResponseAddress.of(settings.responseChannel(), settings.members());
+        responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
         link = new AeronLink(settings);
         try
         {
@@ -73,14 +91,62 @@ public final class AeronClientPort implements ClientPort
             NamedDirectory.isActive(CommonContext.getAeronDirectoryName());
     }
 
+    /** Looks for the configured members. Returns whether the first subscription must take IPv6. */
+    private boolean findRoutes(final LinkSettings settings)
+    {
+        boolean isV6 = false;
+        for (final ClientEndpoint member : settings.members())
+        {
+            if (!member.isIpc())
+            {
+                final Route route = routeTo(member);
+                route.lookUp();
+                isV6 |= route.check() instanceof Inet6Address;
+            }
+        }
+        // Members may find either family under the client's name, and its port may be fixed. The sockets of a driver in
+        // this process are known to take both.
+        return isV6 || ResponseAddress.isName(settings.responseChannel()) && settings.embeddedDriver() && hasIpv6();
+    }
+
+    private static boolean hasIpv6()
+    {
+        try (DatagramChannel probe = DatagramChannel.open(StandardProtocolFamily.INET6))
+        {
+            probe.bind(null);
+            return true;
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            return false;
+        }
+    }
+
+    private Route routeTo(final ClientEndpoint member)
+    {
+        Route route = routes.get(member.memberId());
+        if (null == route || !route.member.equals(member))
+        {
+            route = new Route(member, InetAddress::getByName);
+            routes.put(member.memberId(), route);
+        }
+        return route;
+    }
+
     private void listen()
     {
         subscription = link.aeron().addSubscription(
-            responseAddress.listenChannel(), responseStreamId, null, image -> lostImages.offer(image.sessionId()));
+            responseAddress.listenChannel(), responseStreamId, null, this::onImageLost);
         conductorInvoker = link.aeron().conductorAgentInvoker();
         assembler = new FragmentAssembler(
             (buffer, offset, length, header) -> receiver.onMessage(header.sessionId(), buffer, offset, length));
         lostImages.clear();
+    }
+
+    /** Aeron's thread. */
+    private void onImageLost(final Image image)
+    {
+        lostImages.offer(image.sessionId());
     }
 
     @Override
@@ -91,14 +157,50 @@ public final class AeronClientPort implements ClientPort
         {
             uri.put(CommonContext.TERM_LENGTH_PARAM_NAME, Integer.toString(termLength));
         }
-        return new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+        if (member.isIpc())
+        {
+            return new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+        }
+        final Route route = routeTo(member);
+        route.beforeOpen(uri);
+        final Outlet outlet = new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+        route.onOpen(outlet);
+        return outlet;
     }
 
     @Override
     public String responseChannel(final ClientEndpoint member)
     {
-        final String resolved = subscription.tryResolveChannelEndpointPort();
-        return null == resolved ? null : responseAddress.channelFor(member, resolved);
+        final Route route = member.isIpc() || !responseAddress.isByRoute() ? null : routeTo(member);
+        final InetAddress local = null == route ? null : route.check();
+        if (null != route && null == local && !route.isKnownOnlyToDriver())
+        {
+            return null;
+        }
+        final Subscription listening = responseAddress.isDeafAt(local) ? listenForV6() : subscription;
+        final String resolved = null == listening ? null : listening.tryResolveChannelEndpointPort();
+        return null == resolved ? null : responseAddress.channelFor(local, resolved);
+    }
+
+    /** Returns null until it is open. It does not wait, since the driver may be asking for a member's name. */
+    private Subscription listenForV6()
+    {
+        try
+        {
+            if (Aeron.NULL_VALUE == v6RegistrationId)
+            {
+                v6RegistrationId = link.aeron().asyncAddSubscription(
+                    ResponseAddress.V6_CHANNEL, responseStreamId, null, this::onImageLost);
+                link.onWork();
+            }
+            v6Subscription = null == v6Subscription ? link.aeron().getSubscription(v6RegistrationId) : v6Subscription;
+        }
+        catch (final AeronException ignore)
+        {
+            // The driver has ended, which the next check notices, or it has no socket to spare now.
+            v6RegistrationId = Aeron.NULL_VALUE;
+        }
+        return v6Subscription;
     }
 
     @Override
@@ -121,7 +223,8 @@ public final class AeronClientPort implements ClientPort
             return 0;
         }
         final int work = link.invokeDriver() + (null == conductorInvoker ? 0 : conductorInvoker.invoke());
-        final int fragments = subscription.poll(assembler, fragmentLimit);
+        final int fragments = subscription.poll(assembler, fragmentLimit) +
+            (null == v6Subscription ? 0 : v6Subscription.poll(assembler, fragmentLimit));
         if (fragments > 0)
         {
             link.onRead(fragments);
@@ -134,17 +237,33 @@ public final class AeronClientPort implements ClientPort
     {
         if (isSilent && (!hasChecked || nowNs - checkedNs >= DRIVER_CHECK_NS))
         {
+            routesCheckedNs = hasChecked ? routesCheckedNs : nowNs;
             hasChecked = true;
             checkedNs = nowNs;
             if (renew())
             {
                 receiver.onPortRenewed(nowNs);
             }
+            checkRoutes(nowNs);
         }
         for (Integer image = lostImages.poll(); null != image; image = lostImages.poll())
         {
             assembler.freeSessionBuffer(image);
             receiver.onImageLost(image);
+        }
+    }
+
+    /** A member that was never reached, or is told a fixed address, also needs a socket with the present address. */
+    private void checkRoutes(final long nowNs)
+    {
+        if (!isLost && nowNs - routesCheckedNs >= ROUTE_CHECK_NS)
+        {
+            routesCheckedNs = nowNs;
+            for (final Route route : routes.values())
+            {
+                route.refresh();
+                route.check();
+            }
         }
     }
 
@@ -230,7 +349,14 @@ public final class AeronClientPort implements ClientPort
     private void closeParts()
     {
         receiver.onPortLost();
-        CloseHelper.quietClose(subscription);
+        CloseHelper.quietCloseAll(subscription, v6Subscription);
+        if (null == v6Subscription && Aeron.NULL_VALUE != v6RegistrationId)
+        {
+            // The application's own Aeron client outlives this port.
+            CloseHelper.quietClose(() -> link.aeron().asyncRemoveSubscription(v6RegistrationId));
+        }
+        v6RegistrationId = Aeron.NULL_VALUE;
+        v6Subscription = null;
     }
 
     @Override

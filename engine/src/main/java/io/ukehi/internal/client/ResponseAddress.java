@@ -2,12 +2,8 @@ package io.ukehi.internal.client;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.DatagramChannel;
-import java.util.List;
 
 /**
  * The address at which a client listens, and the one that it sends to each member. By default it sends this machine's
@@ -25,14 +21,19 @@ public record ResponseAddress(String listenChannel, String host)
     private static final String AERON = "aeron:";
     private static final String LOOPBACK = "localhost";
     private static final String ANY_PORT = "0";
+    private static final String ANY_V4 = "0.0.0.0";
+    private static final String ANY_V6 = "[::]";
+
+    /** Listens for IPv6 at a free port. */
+    static final String V6_CHANNEL = UDP + ANY_V6 + ":" + ANY_PORT;
 
     /**
      * Reads a setting that {@link #isRight}.
      *
      * @param setting {@link #BY_ROUTE}, a host or an address with a port or without, or an Aeron channel.
-     * @param members to be reached.
+     * @param isV6    whether members may answer by IPv6, although the setting is no such address.
      */
-    public static ResponseAddress of(final String setting, final List<ClientEndpoint> members)
+    static ResponseAddress of(final String setting, final boolean isV6)
     {
         if (setting.startsWith(AERON))
         {
@@ -42,9 +43,26 @@ public record ResponseAddress(String listenChannel, String host)
         }
         // Listens on all addresses of this machine. Members may be on different networks, and behind address
         // translation the sent address is not one of this machine.
-        final boolean isV6 = hostOf(setting).startsWith("[") ||
-            members.stream().anyMatch(member -> addressTowards(member) instanceof Inet6Address);
-        return new ResponseAddress(UDP + (isV6 ? "[::]:" : "0.0.0.0:") + portOf(setting), hostOf(setting));
+        final String any = isV6 || hostOf(setting).startsWith("[") ? ANY_V6 : ANY_V4;
+        return new ResponseAddress(UDP + any + ":" + portOf(setting), hostOf(setting));
+    }
+
+    /** Whether a host, with a port or without, needs a name service. */
+    static boolean isName(final String hostAndPort)
+    {
+        return !hostOf(hostAndPort).matches("|\\[.*]|[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+    }
+
+    /** Whether what a member is told depends on the route to it. */
+    boolean isByRoute()
+    {
+        return BY_ROUTE.equals(host) && !listenChannel.startsWith(CommonContext.IPC_CHANNEL);
+    }
+
+    /** Whether an address of this machine needs {@link #V6_CHANNEL}, because the client listens only for IPv4. */
+    boolean isDeafAt(final InetAddress local)
+    {
+        return local instanceof Inet6Address && listenChannel.startsWith(UDP + ANY_V4);
     }
 
     /** Whether a setting says where members reach this client. */
@@ -73,7 +91,7 @@ public record ResponseAddress(String listenChannel, String host)
 
     private static boolean isReachable(final String host)
     {
-        return !host.isEmpty() && !"0.0.0.0".equals(host) && !"[::]".equals(host) && !"*".equals(host);
+        return !host.isEmpty() && !ANY_V4.equals(host) && !ANY_V6.equals(host) && !"*".equals(host);
     }
 
     private static boolean isPort(final String port)
@@ -105,10 +123,11 @@ public record ResponseAddress(String listenChannel, String host)
     /**
      * The response channel for a member. It holds only the endpoint: interfaces and buffer lengths concern this host.
      *
-     * @param member   that is to answer.
+     * @param local    this machine's address on the route to the member; null if the member is on this machine, or
+     *                 the route does not matter.
      * @param resolved the channel that is listened on, with its port.
      */
-    String channelFor(final ClientEndpoint member, final String resolved)
+    String channelFor(final InetAddress local, final String resolved)
     {
         final ChannelUri uri = ChannelUri.parse(resolved);
         if (uri.isIpc())
@@ -118,30 +137,9 @@ public record ResponseAddress(String listenChannel, String host)
         final String endpoint = uri.get(CommonContext.ENDPOINT_PARAM_NAME);
         if (!isReachable(hostOf(endpoint)))
         {
-            final InetAddress local = BY_ROUTE.equals(host) ? addressTowards(member) : null;
             final String told = null == local ? host : hostOf(local.getHostAddress().replaceFirst("%.*", ""));
             return UDP + (told.isEmpty() ? LOOPBACK : told) + ":" + portOf(endpoint);
         }
         return UDP + endpoint;
-    }
-
-    /** This machine's address on the route to a member; null if there is none, or none yet. Sends nothing. */
-    private static InetAddress addressTowards(final ClientEndpoint member)
-    {
-        if (member.isIpc())
-        {
-            return null;
-        }
-        final String endpoint = ChannelUri.parse(member.channel()).get(CommonContext.ENDPOINT_PARAM_NAME);
-        try (DatagramChannel probe = DatagramChannel.open())
-        {
-            probe.connect(new InetSocketAddress(hostOf(endpoint), Integer.parseInt(portOf(endpoint))));
-            return ((InetSocketAddress)probe.getLocalAddress()).getAddress();
-        }
-        catch (final IOException | RuntimeException ignore)
-        {
-            // The name does not resolve, or there is no network. Then the member cannot be reached either.
-            return null;
-        }
     }
 }

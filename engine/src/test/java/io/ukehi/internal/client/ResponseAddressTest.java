@@ -24,13 +24,11 @@ class ResponseAddressTest
 {
     /** A member's place: what leads to it is asked of the system, and nothing is sent. */
     private static DatagramSocket socket;
-    private static ClientEndpoint local;
 
     @BeforeAll
     static void open() throws IOException
     {
         socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
-        local = members("1=127.0.0.1:" + socket.getLocalPort()).get(0);
     }
 
     @AfterAll
@@ -45,6 +43,13 @@ class ResponseAddressTest
         final List<ClientEndpoint> members = ClientEndpoint.parse(list, 0, problems);
         assertEquals(List.of(), problems);
         return members;
+    }
+
+    private static InetAddress from(final ClientEndpoint member)
+    {
+        final Route route = new Route(member, InetAddress::getByName);
+        route.lookUp();
+        return route.check();
     }
 
     /** An address by which other machines reach this one. */
@@ -66,11 +71,12 @@ class ResponseAddressTest
         {
             final List<ClientEndpoint> members = members(
                 "1=127.0.0.1:" + socket.getLocalPort() + ",2=" + own + ":" + other.getLocalPort());
-            final ResponseAddress address = ResponseAddress.of("", members);
+            final ResponseAddress address = ResponseAddress.of("", false);
             assertEquals("aeron:udp?endpoint=0.0.0.0:0", address.listenChannel());
             final String resolved = "aeron:udp?endpoint=0.0.0.0:40123";
-            assertEquals("aeron:udp?endpoint=127.0.0.1:40123", address.channelFor(members.get(0), resolved));
-            assertEquals("aeron:udp?endpoint=" + own + ":40123", address.channelFor(members.get(1), resolved));
+            assertEquals("aeron:udp?endpoint=127.0.0.1:40123", address.channelFor(from(members.get(0)), resolved));
+            assertEquals("aeron:udp?endpoint=" + own + ":40123",
+                address.channelFor(from(members.get(1)), resolved));
         }
     }
 
@@ -85,20 +91,20 @@ class ResponseAddressTest
     void shouldTellAllMembersTheHostOfTheSetting(final String setting, final String listen, final String told)
     {
         assertTrue(ResponseAddress.isRight(setting));
-        final ResponseAddress address = ResponseAddress.of(setting, List.of(local));
+        final ResponseAddress address = ResponseAddress.of(setting, false);
         assertEquals(listen, address.listenChannel());
-        assertEquals(told, address.channelFor(local, listen.replaceFirst(":[0-9]+$", ":40123")));
+        assertEquals(told, address.channelFor(null, listen.replaceFirst(":[0-9]+$", ":40123")));
     }
 
     @Test
     void shouldListenOnAnAeronChannelAsItIs()
     {
         final String channel = "aeron:udp?endpoint=localhost:0|interface=lo";
-        final ResponseAddress address = ResponseAddress.of(channel, List.of(local));
+        final ResponseAddress address = ResponseAddress.of(channel, false);
         assertEquals(channel, address.listenChannel());
         assertEquals("aeron:udp?endpoint=localhost:7",
-            address.channelFor(local, "aeron:udp?endpoint=localhost:7|interface=lo"));
-        assertEquals("aeron:ipc", ResponseAddress.of("aeron:ipc", List.of(local)).channelFor(local, "aeron:ipc"));
+            address.channelFor(null, "aeron:udp?endpoint=localhost:7|interface=lo"));
+        assertEquals("aeron:ipc", ResponseAddress.of("aeron:ipc", false).channelFor(null, "aeron:ipc"));
     }
 
     @ParameterizedTest

@@ -1,0 +1,188 @@
+package io.ukehi.internal.client;
+
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
+import io.ukehi.internal.aeron.Outlet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.DatagramChannel;
+import org.agrona.CloseHelper;
+
+/**
+ * The way from this machine to a member that is reached by UDP, and this machine's address on it.
+ * <p>
+ * A media driver's socket keeps the address with which it was connected, and all publications to one member share it,
+ * also closed ones that linger. So when the address changes, this class closes the publication, and gives each later
+ * one a local port of its own, for which the driver opens another socket. To name the address itself would fail in
+ * tunnels, because Aeron finds only interfaces with multicast.
+ * <p>
+ * The thread that uses the client owns it. A name service may take many seconds, so another thread asks that.
+ */
+final class Route
+{
+    /** Finds the address of a host. */
+    interface Names
+    {
+        InetAddress addressOf(String host) throws UnknownHostException;
+    }
+
+    final ClientEndpoint member;
+    private final Names names;
+    private final String host;
+    private final int port;
+    /** The member's latest address; null until its name was found. */
+    private volatile InetAddress remote;
+    /** This machine's latest address on the way; null until there was one. */
+    private volatile InetAddress local;
+    private volatile boolean isLookingUp;
+    private volatile int lookUpCount;
+    /** The count at which a look-up has ended that began after the driver had found the member; 0 before that. */
+    private int decisiveCount;
+    private boolean hasMoved;
+    private Outlet outlet;
+
+    Route(final ClientEndpoint member, final Names names)
+    {
+        this.member = member;
+        this.names = names;
+        final String endpoint = ChannelUri.parse(member.channel()).get(CommonContext.ENDPOINT_PARAM_NAME);
+        final int colon = endpoint.lastIndexOf(':');
+        host = endpoint.substring(0, colon);
+        port = Integer.parseInt(endpoint.substring(colon + 1));
+    }
+
+    /** Asks the name service on the calling thread, and waits for it. */
+    void lookUp()
+    {
+        try
+        {
+            final InetAddress found = names.addressOf(host);
+            if (null == remote)
+            {
+                local = probe(found);
+            }
+            remote = found;
+        }
+        catch (final UnknownHostException ignore)
+        {
+            // The name may come later. If the name service is down, the earlier address is the best guess.
+        }
+        finally
+        {
+            lookUpCount++;
+            isLookingUp = false;
+        }
+    }
+
+    /** Begins to ask the name service, unless it is being asked. Does not wait. */
+    void refresh()
+    {
+        if (!ResponseAddress.isName(host))
+        {
+            lookUp();
+        }
+        else if (!isLookingUp)
+        {
+            isLookingUp = true;
+            try
+            {
+                Thread.ofPlatform().name("ukehi-client-names").daemon().start(this::lookUp);
+            }
+            catch (final OutOfMemoryError ignore)
+            {
+                // The system has no thread to spare now, and the next call tries again.
+                isLookingUp = false;
+            }
+        }
+    }
+
+    /** This machine's present address on the way; null if there is none. Closes the outlet if it has changed. */
+    InetAddress check()
+    {
+        final InetAddress to = remote;
+        final InetAddress present = null == to ? null : probe(to);
+        if (null != present)
+        {
+            if (null != local && !local.equals(present))
+            {
+                hasMoved = true;
+                CloseHelper.quietClose(outlet);
+                outlet = null;
+            }
+            local = present;
+        }
+        return present;
+    }
+
+    /**
+     * For a member that the driver has reached: whether only the driver knows its name, as one with its own resolver
+     * does. False while that is being found out.
+     */
+    boolean isKnownOnlyToDriver()
+    {
+        if (null != remote)
+        {
+            return false;
+        }
+        // A look-up that is under way may have begun before the name came.
+        decisiveCount = 0 == decisiveCount ? lookUpCount + 2 : decisiveCount;
+        if (lookUpCount < decisiveCount)
+        {
+            refresh();
+            return false;
+        }
+        return null == remote;
+    }
+
+    /** Prepares the channel of the next publication to the member. */
+    void beforeOpen(final ChannelUri channel)
+    {
+        if (null == remote || null != outlet)
+        {
+            refresh();
+        }
+        check();
+        if (hasMoved && !channel.containsKey(CommonContext.INTERFACE_PARAM_NAME))
+        {
+            channel.put(CommonContext.INTERFACE_PARAM_NAME,
+                (remote instanceof Inet6Address ? "[::]:" : "0.0.0.0:") + freePort());
+        }
+    }
+
+    /** If another socket takes it first, the driver refuses the publication, and the next one gets another port. */
+    private static int freePort()
+    {
+        try (DatagramChannel probe = DatagramChannel.open())
+        {
+            return ((InetSocketAddress)probe.bind(null).getLocalAddress()).getPort();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    void onOpen(final Outlet opened)
+    {
+        outlet = opened;
+    }
+
+    /** Asks the kernel which address it would send from. Sends nothing. */
+    private InetAddress probe(final InetAddress to)
+    {
+        try (DatagramChannel probe = DatagramChannel.open())
+        {
+            probe.connect(new InetSocketAddress(to, port));
+            return ((InetSocketAddress)probe.getLocalAddress()).getAddress();
+        }
+        catch (final IOException | RuntimeException ignore)
+        {
+            // There is no network, or none of this family. Then the member cannot be reached either.
+            return null;
+        }
+    }
+}
