@@ -32,7 +32,6 @@ import io.ukehi.internal.MemberDriver;
 import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.SettingsFile;
 import io.ukehi.kv.KvClient;
-import io.ukehi.kv.LeaderLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -299,8 +298,6 @@ class ArchitectureTest
             packageOf("internal.options"), packageOf("internal.offline"), packageOf("internal.store"),
             packageOf("internal.trial"), packageOf("bridge"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
-            // A lease runs in a client, and must know how long it has waited for an answer.
-            .and().doNotBelongToAnyOf(LeaderLease.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()
             .haveNameMatching("org\\.agrona\\.concurrent\\.(System|Offset|HighRes|Cached).*Clock")

@@ -59,6 +59,8 @@ final class AsyncCalls
     static final class Command extends Call<CommandReply>
     {
         final List<Query> queriesBehind = new ArrayList<>();
+        /** Sessions that the client had opened when it took this command. */
+        long sessionCount;
         long sentNs;
         boolean isCommitted;
 
@@ -149,7 +151,7 @@ final class AsyncCalls
         {
             advance(query, nowNs);
         }
-        workCount += core.poll(replyListener, queryListener);
+        workCount += core.poll(replyListener, queryListener, true);
         core.listeners.rethrow();
         return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
     }
@@ -165,7 +167,9 @@ final class AsyncCalls
             }
             else
             {
-                unsent.add((Command)call);
+                final Command command = (Command)call;
+                command.sessionCount = core.stats.sessions;
+                unsent.add(command);
             }
         }
         return count;
@@ -197,6 +201,10 @@ final class AsyncCalls
             // The program has cancelled it.
             return end(command, null, null);
         }
+        if (core.session.isTurnedAwayAfter(command.sessionCount))
+        {
+            return end(command, null, Explanations.turnedAway());
+        }
         view.wrap(command.bytes);
         final long id = core.offer(view, 0, command.length);
         if (id > 0)
@@ -211,7 +219,7 @@ final class AsyncCalls
         }
         if (core.giveUpIfReadOnly())
         {
-            return end(command, null, Explanations.readOnly());
+            return end(command, null, Explanations.readOnly(core));
         }
         if (UkehiClient.TWO_CLUSTERS == id)
         {
@@ -261,6 +269,11 @@ final class AsyncCalls
         if (isOver)
         {
             end(query, null, Explanations.notAnswered(core, query.refusal, ctx.messageTimeoutNs()));
+            return;
+        }
+        if (null != core.transport.port.refusal())
+        {
+            end(query, null, Explanations.readOnly(core));
             return;
         }
         view.wrap(query.bytes);

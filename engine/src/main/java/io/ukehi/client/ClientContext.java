@@ -10,6 +10,7 @@ import io.ukehi.internal.client.AeronClientPort;
 import io.ukehi.internal.client.AeronLink;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkSettings;
 import io.ukehi.internal.client.RequestPublisher;
@@ -87,6 +88,24 @@ public final class ClientContext
     public long clusterId()
     {
         return settings.get(CLUSTER_ID);
+    }
+
+    public static final String CLUSTER_IDENTITY_PROP_NAME = "ukehi.client.cluster.identity";
+    static final Setting<String> CLUSTER_IDENTITY = ALL.text(CLUSTER_IDENTITY_PROP_NAME, null);
+
+    /**
+     * The only cluster that the client may use: its identity as {@code ukehi status} prints it, or that of each group,
+     * separated by commas. The client then ignores members of other clusters, waits for no silent member, and does not
+     * follow a restored cluster. If it is not set, the client takes the cluster to which its endpoints lead.
+     */
+    public ClientContext clusterIdentity(final String value)
+    {
+        return set(CLUSTER_IDENTITY, value);
+    }
+
+    public String clusterIdentity()
+    {
+        return settings.get(CLUSTER_IDENTITY);
     }
 
     public static final String GROUP_ID_PROP_NAME = "ukehi.client.group.id";
@@ -252,7 +271,7 @@ public final class ClientContext
     public static final long MESSAGE_TIMEOUT_DEFAULT_NS = TimeUnit.SECONDS.toNanos(30);
     static final Setting<Long> MESSAGE_TIMEOUT = ALL.time(MESSAGE_TIMEOUT_PROP_NAME, MESSAGE_TIMEOUT_DEFAULT_NS, 1);
 
-    /** How long a command waits for its reply. */
+    /** How long a command waits for its reply. After that its outcome is unknown. */
     public ClientContext messageTimeoutNs(final long value)
     {
         return set(MESSAGE_TIMEOUT, value);
@@ -458,6 +477,9 @@ public final class ClientContext
         wrong.forEach(problem -> problems.add(ENDPOINTS_PROP_NAME + ": " + problem));
         settings.check(1 == groups() || groupId() < groups(), GROUP_ID,
             "less than " + GROUPS_PROP_NAME + " (" + groups() + ")", problems);
+        settings.check(null != ClusterIdentities.parse(clusterIdentity()), CLUSTER_IDENTITY,
+            "the 16 hexadecimal digits that \"ukehi status\" prints, or those of each group, separated by commas",
+            problems);
         concludeDriver(problems);
         concludeSecurity(problems);
         settings.check(ResponseAddress.isRight(responseChannel()), RESPONSE_CHANNEL,

@@ -34,7 +34,7 @@ import org.agrona.concurrent.NanoClock;
  * One thread. All work happens in {@link #offer} and {@link #poll}. A poll first reads the messages and then checks the
  * timeouts, so that it never gives up a command whose reply has arrived.
  */
-final class ClientCore implements ResponseHandler
+final class ClientCore implements ResponseHandler, MemberClusters.Listener
 {
     final ClientStats stats = new ClientStats();
     final Listeners listeners = new Listeners();
@@ -80,14 +80,10 @@ final class ClientCore implements ResponseHandler
         idleStrategy = transport.port.idleStrategy();
         try
         {
-            leader = new LeaderLink(ctx, transport, stats, nowNs);
+            clusters = new MemberClusters(ctx, transport, this);
+            leader = new LeaderLink(ctx, transport, clusters, stats, nowNs);
             session = new Session(ctx, transport, leader, listeners, stats);
-            queries = new Queries(ctx, transport, leader, listeners, stats);
-            clusters = new MemberClusters(ctx, transport, () ->
-            {
-                leader.search(null, clock.nanoTime());
-                queries.abandon();
-            });
+            queries = new Queries(ctx, transport, leader, clusters, listeners, stats);
             pushes = new PushSubscriptions(
                 (id, source, position, credit, bytes) ->
                     leader.isFound() && requests.subscribe(leader.member(), id, source, position, credit, bytes),
@@ -145,6 +141,11 @@ final class ClientCore implements ResponseHandler
             return UkehiClient.MESSAGE_TOO_LARGE;
         }
         isSessionWanted = true;
+        if (session.hasUnknown())
+        {
+            // A command that is sent behind one without a reply would most likely end as unknown too.
+            return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
+        }
         session.beforeOffer();
         return isConnected() ? session.offer(buffer, offset, length) : absence();
     }
@@ -207,26 +208,37 @@ final class ClientCore implements ResponseHandler
         }
         // Sends older commands first.
         flush();
+        if (Consistency.STALE != consistency && session.hasUnknown())
+        {
+            // The answer must tell for good whether those commands were applied.
+            return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
+        }
         return queries.offer(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
-    /** What listeners throw waits for {@link Listeners#rethrow()}. */
-    int poll(final ReplyListener replyListener, final QueryListener queryListener)
+    /**
+     * What listeners throw waits for {@link Listeners#rethrow()}.
+     *
+     * @param isOfProgram whether the listeners are the program's, and not those of a call that waits.
+     */
+    int poll(final ReplyListener replyListener, final QueryListener queryListener, final boolean isOfProgram)
     {
         listeners.begin(replyListener, queryListener);
         int work = 0;
         try
         {
+            work = isOfProgram ? listeners.deliverKeptAnswers() : 0;
             if (!isClosed && !transport.port.isClosed())
             {
                 session.checkSilence();
-                work = flush() + transport.port.poll();
+                work += flush() + transport.port.poll();
                 work += doWork(clock.nanoTime());
             }
             else
             {
                 isClosed = true;
-                work = queries.abandon() + session.lose();
+                session.disown();
+                work += queries.abandon() + session.lose();
             }
         }
         finally
@@ -255,6 +267,7 @@ final class ClientCore implements ResponseHandler
             return;
         }
         isCloseAsked = false;
+        session.disown();
         if (!isClosed && !transport.port.isClosed())
         {
             flush();
@@ -272,10 +285,11 @@ final class ClientCore implements ResponseHandler
         }
     }
 
-    /** Throws if the client is closed, or its members belong to different clusters. */
+    /** Throws if the client is closed, the members refuse it, or they belong to different clusters. */
     void checkUsable()
     {
         checkOpen();
+        Explanations.checkAdmitted(this);
         if (clusters.isSplit())
         {
             throw new TwoClustersException(clusters.split());
@@ -288,11 +302,12 @@ final class ClientCore implements ResponseHandler
         statuses.clear();
     }
 
-    /** Sends an operator's request to a member, after a Connect; false if that is not possible now. */
+    /** Sends an operator's request to a member; false if that is not possible now. */
     boolean askAdmin(final Member member, final AdminOperation operation, final int targetId, final String subject)
     {
         adminAnswer = null;
-        return !transport.port.isClosed() && leader.connect(member, 0) &&
+        return !transport.port.isClosed() && clusters.isSettled() &&
+            leader.isSurelyOpen(member, clock.nanoTime()) &&
             requests.admin(member, ++lastAdminId, operation, targetId, subject);
     }
 
@@ -314,22 +329,23 @@ final class ClientCore implements ResponseHandler
         work += queries.doWork(nowNs);
         // Until all members have answered, the leader may be a stray member of another cluster.
         final boolean isLed = leader.isFound() && clusters.isSettled();
-        final long identity = isLed ? leader.member().identity : 0;
-        session.onIdentity(identity);
-        pushes.identity(identity);
+        pushes.identity(isLed ? leader.member().identity : 0);
         work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
-        if (session.isOver(nowNs) || session.isDrained(pushes))
+        work += session.checkTimeouts(nowNs);
+        if (session.isReplaced() || session.isDrained(pushes))
         {
             sayGoodbye();
             work += loseSession(nowNs);
         }
-        final boolean isSessionDue = isSessionWanted && leader.isFound() && clusters.isSettled();
+        final boolean isSessionDue =
+            (isSessionWanted || session.hasUnknown()) && leader.isFound() && clusters.isSettled();
         return work + (isSessionDue ? session.doWork(nowNs) : 0);
     }
 
     /** The session has ended. Unanswered commands end as unknown, and late messages to the old id are ignored. */
     private int loseSession(final long nowNs)
     {
+        session.disown();
         stats.sessionsLost++;
         if (session.isShutOut())
         {
@@ -353,19 +369,35 @@ final class ClientCore implements ResponseHandler
         }
     }
 
-    /** The member with an id. If there is none, this counts its message as foreign and returns null. */
-    private Member sender(final int nodeId)
+    /** The address to which a request was sent. If there is none, this counts the answer as foreign. */
+    private Member askedBy(final long correlationId)
     {
-        final Member member = members.withId(nodeId);
+        final Member member = members.askedBy(correlationId);
         stats.dropped.foreign += null == member ? 1 : 0;
         return member;
     }
 
-    /** A member has sent the identity of its cluster. Returns false if members belong to different clusters. */
-    private boolean isOneCluster(final Member from, final long identity)
+    /** Whether a message has come from the client's own cluster. If not, this counts it as foreign. */
+    private boolean isOwn(final int image)
     {
-        clusters.onIdentity(from, identity);
-        return !clusters.isSplit();
+        final boolean isOwn = leader.isFrom(image) || clusters.isOwn(members.addressOf(image));
+        stats.dropped.foreign += isOwn ? 0 : 1;
+        return isOwn;
+    }
+
+    @Override
+    public void onSplitChanged()
+    {
+        leader.search(null, clock.nanoTime());
+        queries.abandon();
+    }
+
+    @Override
+    public void onSuccessor()
+    {
+        session.onOtherCluster();
+        leader.onSuccessor(clock.nanoTime());
+        queries.abandon();
     }
 
     @Override
@@ -377,14 +409,23 @@ final class ClientCore implements ResponseHandler
             stats.dropped.malformed++;
             return;
         }
-        final Member from = sender(reply.nodeId());
+        final Member from = askedBy(reply.correlationId());
         if (null != from)
         {
             from.answer = ConnectCode.get(rawCode);
-            groupCount = Math.max(groupCount, Math.clamp(reply.groupCount(), 0, GroupStreams.MAX_GROUPS));
-            if (isOneCluster(from, reply.identity()) && leader.onConnectReply(from, reply, image, clock.nanoTime()))
+            from.knowsOtherCluster = reply.foreignMembers() > 0;
+            clusters.onIdentity(from, reply.identity());
+            if (clusters.isOwn(from) || clusters.isSplit())
+            {
+                groupCount = Math.max(groupCount, Math.clamp(reply.groupCount(), 0, GroupStreams.MAX_GROUPS));
+            }
+            if (leader.onConnectReply(from, reply, image, clock.nanoTime()))
             {
                 onTermOfLeader();
+            }
+            else if (from == leader.member())
+            {
+                takeCommandLength();
             }
         }
     }
@@ -393,8 +434,12 @@ final class ClientCore implements ResponseHandler
     public void onRedirect(final RedirectDecoder redirect, final int image)
     {
         final Member from = members.senderOf(image);
-        if ((null == from || isOneCluster(from, redirect.identity())) &&
-            leader.onRedirect(from, members.withId(redirect.leaderId()), redirect.term(), clock.nanoTime()))
+        if (null == from)
+        {
+            return;
+        }
+        clusters.onIdentity(from, redirect.identity());
+        if (leader.onRedirect(from, members.withId(redirect.leaderId()), redirect.term(), clock.nanoTime()))
         {
             onTermOfLeader();
         }
@@ -403,6 +448,11 @@ final class ClientCore implements ResponseHandler
     private void onTermOfLeader()
     {
         session.onTermOfLeader(clock.nanoTime());
+        takeCommandLength();
+    }
+
+    private void takeCommandLength()
+    {
         final int room = leader.member().maxMessageLength() - RequestPublisher.COMMAND_OVERHEAD;
         maxCommandLength = Math.min(leader.member().maxCommandLength, Math.max(0, room));
     }
@@ -432,7 +482,7 @@ final class ClientCore implements ResponseHandler
         final int offset,
         final int length)
     {
-        if (!session.onReply(reply, leaderId, image, buffer, offset, length))
+        if (isOwn(image) && !session.onReply(reply, leaderId, image, buffer, offset, length))
         {
             loseSession(clock.nanoTime());
         }
@@ -440,9 +490,12 @@ final class ClientCore implements ResponseHandler
 
     @Override
     public void onQueryReply(
-        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
+        final QueryReplyDecoder reply, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
-        queries.onReply(reply, buffer, offset, length);
+        if (isOwn(image))
+        {
+            queries.onReply(reply, buffer, offset, length);
+        }
     }
 
     @Override
@@ -450,7 +503,10 @@ final class ClientCore implements ResponseHandler
         final StreamDataDecoder data, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
         leader.onHeard(image);
-        pushes.onStreamData(data, buffer, offset, length, clock.nanoTime());
+        if (isOwn(image))
+        {
+            pushes.onStreamData(data, buffer, offset, length, clock.nanoTime());
+        }
     }
 
     @Override
@@ -466,24 +522,30 @@ final class ClientCore implements ResponseHandler
     @Override
     public void onStatusReply(final StatusReplyDecoder reply)
     {
-        final Member from = sender(reply.nodeId());
+        final Member from = askedBy(reply.correlationId());
         if (null != from)
         {
             // A member that cannot answer at once keeps only the latest request, which may not be the awaited one.
-            if (reply.correlationId() > forgottenStatusId)
+            if (Members.numberOf(reply.correlationId()) > forgottenStatusId &&
+                (from.isExpected || from.id == reply.nodeId()))
             {
-                statuses.put(from.id, MemberStatus.of(reply));
+                statuses.put(reply.nodeId(), MemberStatus.of(reply));
             }
             clusters.onIdentity(from, reply.identity());
+            leader.check(from, clock.nanoTime());
         }
     }
 
     @Override
-    public void onMembers(final MembersDecoder report)
+    public void onMembers(final MembersDecoder report, final int image)
     {
-        members.onReport(report.index(), report.endpoints(), clock.nanoTime());
-        leader.onMembers();
-        clusters.compare();
+        final Member from = members.addressOf(image);
+        if (clusters.isOwn(from))
+        {
+            members.onReport(from.identity, report.index(), report.endpoints(), clock.nanoTime());
+            leader.onMembers();
+            clusters.compare();
+        }
     }
 
     @Override

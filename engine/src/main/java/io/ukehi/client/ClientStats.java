@@ -63,7 +63,7 @@ public final class ClientStats
         return sessions;
     }
 
-    /** Sessions lost: expired or closed in the cluster, or given up because a command exceeded the message timeout. */
+    /** Sessions lost: expired or closed in the cluster, or closed by the client when no replies came. */
     public long sessionsLost()
     {
         return sessionsLost;

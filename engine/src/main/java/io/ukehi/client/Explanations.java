@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Settings;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.Member;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,17 +38,35 @@ final class Explanations
     static UkehiClientException notTaken(final ClientCore core, final ClientContext ctx)
     {
         return new ClientTimeoutException(
-            "no leader took the command" + within(ctx.messageTimeoutNs()) + ":" + absence(core));
+            "no leader took the command" + within(ctx.messageTimeoutNs()) + ":" + earlier(core) + absence(core));
     }
 
-    static UkehiClientException readOnly()
+    /** Why a call is held back; empty if it is not. */
+    private static String earlier(final ClientCore core)
     {
-        return new UkehiClientException("this client has the role read or none, and sessions and commands need the " +
-            "role write: correct the members' file roles, renew its certificate or give it another one, or open it " +
-            "with openForQueries");
+        return !core.session.hasUnknown() ? "" : " an earlier command has an unknown outcome, and the cluster has " +
+            "not yet confirmed whether it applies that" + obstacle(core) + ". Only stale reads go on until then.";
     }
 
-    /** As {@link #readOnly()}, with what the members have said. */
+    private static String obstacle(final ClientCore core)
+    {
+        final ReplyCode code = core.session.obstacle();
+        return null == code ? "" : switch (code)
+        {
+            case REJECTED_STORAGE ->
+                ": the leader's storage takes no writes: make room on its disk (REJECTED_STORAGE)";
+            case REJECTED_TOO_LARGE -> ": the leader now takes only commands of up to " + core.maxCommandLength +
+                " bytes (REJECTED_TOO_LARGE)";
+            default -> ": the leader has answered with a code of a later version: upgrade this client";
+        };
+    }
+
+    static UkehiClientException turnedAway()
+    {
+        return new CommandRejectedException(ReplyCode.SESSION_LOST, "the cluster's state machine has closed this " +
+            "client's new session before its first command, which was not applied: try again when it takes clients");
+    }
+
     static UkehiClientException readOnly(final ClientCore core)
     {
         final String refusal = core.transport.port.refusal();
@@ -85,17 +104,22 @@ final class Explanations
                 REFUSED + refusal : "this client has the role read now, while commands need the role write: " +
                 RAISE + keys(core)));
         }
-        final String what = waitedNs < ctx.messageTimeoutNs() ?
-            "the client's session ended before the reply came" : "no reply" + within(ctx.messageTimeoutNs());
-        return new OutcomeUnknownException(correlationId, !core.session.isStorageFull() ? what + keys(core) :
-            what + ": the leader's storage takes no writes: make room on its disk (REJECTED_STORAGE)");
+        if (core.session.isTurnedAway(correlationId))
+        {
+            return turnedAway();
+        }
+        final String what = waitedNs >= ctx.messageTimeoutNs() ? "no reply" + within(ctx.messageTimeoutNs()) :
+            core.session.hasUnknown() ? "the client no longer waits for the reply" :
+            "the client's session ended before the reply came";
+        return new OutcomeUnknownException(correlationId, what + obstacle(core) + keys(core));
     }
 
     /** @param refusal the last one; {@link QueryCode#NULL_VAL} for none. */
     static UkehiClientException notAnswered(final ClientCore core, final QueryCode refusal, final long timeoutNs)
     {
         return QueryCode.NULL_VAL == refusal ?
-            new ClientTimeoutException("no answer to the query" + within(timeoutNs) + ":" + members(core)) :
+            new ClientTimeoutException(
+            "no answer to the query" + within(timeoutNs) + ":" + earlier(core) + members(core)) :
             new QueryRejectedException(refusal, "not answered" + within(timeoutNs) + ": " + explain(refusal));
     }
 
@@ -158,9 +182,16 @@ final class Explanations
         {
             return "not connected: " + member.disconnectedReason();
         }
+        if (core.clusters.isForeign(member))
+        {
+            return (0 == member.identity ? "belongs to no cluster" :
+                "belongs to cluster " + ClusterIdentities.text(member.identity)) + ", and this client to cluster " +
+                core.clusters.describeOwn();
+        }
         if (null != member.answer)
         {
-            return explain(member.answer);
+            return member.id == member.answeredId ? explain(member.answer) :
+                "member " + member.answeredId + " answers at this address: correct the endpoints";
         }
         final String channel = member.wasAsked ? core.transport.responseChannel(member) : null;
         return null == channel ? "connected, not asked" : silence(channel);

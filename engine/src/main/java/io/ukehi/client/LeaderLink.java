@@ -31,21 +31,27 @@ final class LeaderLink
     private final ClientStats stats;
     private final LeaderFinder finder;
     private final LeaderWatch watch;
-    private final int endpointCount;
+    private final MemberClusters clusters;
     private final long standbyIntervalNs;
     private long standbyDueNs;
     private Member leader;
     private Member lastLeader;
     private long lastTerm;
 
-    LeaderLink(final ClientContext ctx, final ClientTransport transport, final ClientStats stats, final long nowNs)
+    LeaderLink(
+        final ClientContext ctx,
+        final ClientTransport transport,
+        final MemberClusters clusters,
+        final ClientStats stats,
+        final long nowNs)
     {
+        this.clusters = clusters;
         this.stats = stats;
         members = transport.members;
         requests = transport.requests;
-        endpointCount = ctx.tellsEndpointCount() ? members.count() : 0;
+        requests.endpointCount(ctx.tellsEndpointCount() ? members.count() : 0);
         finder = new LeaderFinder(members.count(), transport.firstMember.index, ctx.backoffMinNs(), ctx.backoffMaxNs(),
-            (index, correlationId) -> connect(members.all()[index], correlationId));
+            (index, correlationId) -> requests.connect(members.all()[index], correlationId));
         watch = new LeaderWatch(ctx.keepAliveIntervalNs(), ctx.keepAliveTimeoutNs());
         standbyIntervalNs = STANDBY_FACTOR * ctx.keepAliveIntervalNs();
         standbyDueNs = nowNs + standbyIntervalNs;
@@ -141,10 +147,12 @@ final class LeaderLink
         int workCount = 0;
         for (final Member member : members.all())
         {
-            if (member != leader && --member.pause < 0)
+            // The address of a removed member may be another cluster's by now, where this client would take a place.
+            final boolean isWanted = member.isExpected || member.isOpen && clusters.isOwn(member);
+            if (member != leader && isWanted && --member.pause < 0)
             {
                 final boolean isSent = member.isOpen && member.isHeard ?
-                    requests.keepAlive(member) : connect(member, 0);
+                    requests.keepAlive(member) : requests.connect(member, 0);
                 workCount += isSent ? 1 : 0;
                 member.pause = 0;
                 member.isHeard = false;
@@ -153,21 +161,27 @@ final class LeaderLink
         return workCount;
     }
 
-    /** Sends a Connect to a member; false if that is not possible now. */
-    boolean connect(final Member member, final long correlationId)
-    {
-        return requests.connect(member, correlationId, endpointCount);
-    }
-
-    /** Whether a member knows this client. If not, this sends a Connect at once, and again soon if no answer comes. */
+    /**
+     * Whether a member knows this client, and belongs to its cluster. If not, this sends a Connect at once, and again
+     * soon if no answer comes.
+     */
     boolean isOpen(final Member member, final long nowNs)
     {
-        if (member == leader || member.isOpen)
-        {
-            return true;
-        }
-        final long waitNs = 0 == member.pause ? standbyIntervalNs / STANDBY_FACTOR : PAUSE * standbyIntervalNs;
-        if ((!member.isUrged || nowNs - member.urgedNs >= waitNs) && connect(member, 0))
+        return member == leader || member.isOpen && clusters.isOwn(member) || urge(member, nowNs);
+    }
+
+    /** As {@link #isOpen}, for a request that changes something, which must not follow a Connect to another process. */
+    boolean isSurelyOpen(final Member member, final long nowNs)
+    {
+        return member.isConnecting ? urge(member, nowNs) : isOpen(member, nowNs);
+    }
+
+    /** Returns false. */
+    private boolean urge(final Member member, final long nowNs)
+    {
+        final long waitNs = clusters.isForeign(member) ? standbyIntervalNs :
+            0 == member.pause ? standbyIntervalNs / STANDBY_FACTOR : PAUSE * standbyIntervalNs;
+        if ((!member.isUrged || nowNs - member.urgedNs >= waitNs) && requests.connect(member, 0))
         {
             member.isUrged = true;
             member.urgedNs = nowNs;
@@ -190,27 +204,53 @@ final class LeaderLink
         }
     }
 
-    /** A member has given its {@link Member#answer} to a Connect. Returns whether this has found the leader. */
+    /** An address has given its {@link Member#answer} to a Connect. Returns whether this has found the leader. */
     boolean onConnectReply(final Member from, final ConnectReplyDecoder reply, final int image, final long nowNs)
     {
         // A member without room answers through a publication that it closes soon.
-        from.isOpen = ConnectCode.SESSION_LIMIT != from.answer;
+        final boolean hasRoom = ConnectCode.SESSION_LIMIT != from.answer;
+        from.answeredId = reply.nodeId();
+        from.isOpen = hasRoom && from.id == from.answeredId;
+        from.isConnecting = false;
         from.isHeard = true;
         from.image = image;
         from.maxCommandLength = reply.maxCommandLength();
-        from.pause = from.isOpen ? 0 : PAUSE;
+        from.pause = hasRoom ? 0 : PAUSE;
         if (from.isOpen)
         {
             // A member soon drops clients that send only Connect. If this cannot be sent, the next greeting repairs it.
             requests.keepAlive(from);
         }
+        if (from.id != from.answeredId || !check(from, nowNs))
+        {
+            return false;
+        }
         final int likely = indexOf(members.withId(reply.leaderId()));
-        if (!finder.onConnectReply(reply.correlationId(), from.index, likely, reply.term(), from.answer, nowNs))
+        if (!finder.onConnectReply(
+            Members.numberOf(reply.correlationId()), from.index, likely, reply.term(), from.answer, nowNs))
         {
             return false;
         }
         onFound(from, reply.term(), nowNs);
         return true;
+    }
+
+    /** Whether a member's word about leaders and terms counts. A leader that is of another cluster now is given up. */
+    boolean check(final Member from, final long nowNs)
+    {
+        final boolean isBelieved = clusters.isOwn(from) && !clusters.isSplit();
+        if (!isBelieved && from == leader)
+        {
+            search(null, nowNs);
+        }
+        return isBelieved;
+    }
+
+    /** Another cluster has replaced the client's own. Its terms have nothing to do with those heard before. */
+    void onSuccessor(final long nowNs)
+    {
+        finder.forgetTerm();
+        search(null, nowNs);
     }
 
     private void onFound(final Member from, final long term, final long nowNs)
@@ -231,19 +271,23 @@ final class LeaderLink
     }
 
     /**
-     * A member announces who leads. Either member is null if it is not known.
+     * A member announces who leads. The leader is null if it is not known.
      *
      * @return whether this has found the leader, or the same leader was elected again. In both cases commands of an
      *         earlier term may be lost.
      */
     boolean onRedirect(final Member from, final Member likely, final long term, final long nowNs)
     {
-        if (null != from && from == likely && finder.onProclaimed(from.index, term))
+        if (!check(from, nowNs))
+        {
+            return false;
+        }
+        if (from == likely && finder.onProclaimed(from.index, term))
         {
             onFound(from, term, nowNs);
             return true;
         }
-        if (finder.onRedirect(null != from && from == leader, indexOf(likely), term, nowNs))
+        if (finder.onRedirect(from == leader, indexOf(likely), term, nowNs))
         {
             search(likely, nowNs);
         }

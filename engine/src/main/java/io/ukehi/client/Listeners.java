@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Invariant;
+import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.collections.LongHashSet;
@@ -17,7 +18,12 @@ final class Listeners
 {
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
+    private record Answer(long correlationId, QueryCode code, int memberId, long index, byte[] bytes)
+    {
+    }
+
     private final LongHashSet forgotten = new LongHashSet();
+    private final ArrayDeque<Answer> keptAnswers = new ArrayDeque<>();
     private ReplyListener replyListener;
     private QueryListener queryListener;
     private Throwable failure;
@@ -26,7 +32,7 @@ final class Listeners
     /** A poll begins. */
     void begin(final ReplyListener replies, final QueryListener queries)
     {
-        Invariant.check(!isPolling, "a listener does not poll");
+        Invariant.check(!isPolling, "the public calls keep a listener from polling");
         isPolling = true;
         replyListener = replies;
         queryListener = queries;
@@ -57,6 +63,18 @@ final class Listeners
         }
     }
 
+    /**
+     * As {@link #rethrow()}, at the end of a command. An exception of a client, from a call that a listener has made,
+     * would pass for the outcome of that command. So it waits for the next call, which throws it before it sends.
+     */
+    void rethrowAfterCommand()
+    {
+        if (!(failure instanceof UkehiClientException))
+        {
+            rethrow();
+        }
+    }
+
     /** From now on no listener is called for this command, which has not ended. */
     void forget(final long correlationId)
     {
@@ -67,6 +85,16 @@ final class Listeners
     int forgottenCount()
     {
         return forgotten.size();
+    }
+
+    /** Reports a command as unknown, unless that was done, although the session still waits for its reply. */
+    void giveUp(final long correlationId)
+    {
+        // The listener may read at once, so the command must count as forgotten before it is called.
+        if (forgotten.add(correlationId))
+        {
+            tell(correlationId, Outcome.UNKNOWN, ReplyCode.NULL_VAL, 0, 0, NOTHING, 0, 0);
+        }
     }
 
     /** A command has ended with an unknown outcome. */
@@ -86,10 +114,22 @@ final class Listeners
         final int offset,
         final int length)
     {
-        if (!forgotten.isEmpty() && forgotten.remove(correlationId))
+        if (forgotten.isEmpty() || !forgotten.remove(correlationId))
         {
-            return;
+            tell(correlationId, outcome, code, index, token, buffer, offset, length);
         }
+    }
+
+    private void tell(
+        final long correlationId,
+        final Outcome outcome,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
         try
         {
             replyListener.onReply(correlationId, outcome, code, index, token, buffer, offset, length);
@@ -129,6 +169,31 @@ final class Listeners
         {
             keep(ex);
         }
+    }
+
+    /** A query of the program has ended during a call that waits, which has no listener for it. */
+    void keepAnswer(
+        final long correlationId, final QueryCode code, final int memberId, final long index, final byte[] bytes)
+    {
+        keptAnswers.add(new Answer(correlationId, code, memberId, index, bytes));
+    }
+
+    int keptAnswerCount()
+    {
+        return keptAnswers.size();
+    }
+
+    /** Passes the kept answers to the listener of this poll. */
+    int deliverKeptAnswers()
+    {
+        final int count = keptAnswers.size();
+        for (int i = 0; i < count; i++)
+        {
+            final Answer answer = keptAnswers.remove();
+            onQuery(answer.correlationId, answer.code, answer.memberId, answer.index, new UnsafeBuffer(answer.bytes), 0,
+                answer.bytes.length);
+        }
+        return count;
     }
 
     /** Keeps an exception of a listener until {@link #rethrow()}. */

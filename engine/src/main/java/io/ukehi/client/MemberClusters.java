@@ -1,65 +1,167 @@
 package io.ukehi.client;
 
 import io.ukehi.internal.client.ClientTransport;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.Members;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that all members belong to one cluster, by the identity in their latest answers.
+ * Binds a client to one cluster, by the identity in the members' answers. The client follows, asks and believes only
+ * members of its own cluster.
+ * <pre>
+ *  the expected members, which the settings or the cluster name     the client
+ *  all have one identity, or have not answered                      is bound to it
+ *  have several identities                                          sends nothing, and keeps asking them
+ *  most have another identity, and none has the old one             takes that cluster for a restored one
+ * </pre>
+ * Any other address may belong to another cluster by now, and is passed over. If the settings name the identity, the
+ * client is bound to that for good, and passes over every member that has another one.
  * <p>
- * If one list of endpoints leads to two clusters, a client that follows the first leader may write to one and read from
- * the other. So the client asks all members before its first command. It waits for the answers of those that can be
- * reached; a member that is down costs a new client only the time to open a connection. The client also checks a member
- * that comes back later, by its answer to a Connect.
- * <p>
- * While the members belong to different clusters, the client keeps asking them, so that it can go on once an operator
- * has corrected the mistake. Owned by the thread that uses the client; times in nanoseconds.
+ * Otherwise a new client must not follow the first leader that answers, because the endpoints may lead to two clusters.
+ * {@link FirstCheck} decides how long it waits for the other members. Owned by the thread that uses the client; times
+ * in nanoseconds.
  */
 final class MemberClusters
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final ClientTransport transport;
-    private final Runnable onChange;
-    private final long connectNs;
-    private final long answerNs;
-    private String split;
-    private boolean hasIdentity;
-    private boolean isSettled;
-    private boolean isWaiting;
-    private long waitingSinceNs;
-    private long retryNs;
+    /** Hears of changes. */
+    interface Listener
+    {
+        /** The members begin or cease to belong to different clusters. */
+        void onSplitChanged();
 
-    /** @param onChange called when the members begin or cease to belong to different clusters. */
-    MemberClusters(final ClientContext ctx, final ClientTransport transport, final Runnable onChange)
+        /** Another cluster has replaced the client's own. */
+        void onSuccessor();
+    }
+
+    private final ClientTransport transport;
+    private final Members members;
+    private final Listener listener;
+    private final ClusterIdentities named;
+    private final FirstCheck firstCheck;
+    /** Identity of the client's cluster; 0 while it knows none. */
+    private long own;
+    private String split;
+    private boolean isChecked;
+    private boolean hasAskedAgain;
+    private long askedAgainNs;
+
+    MemberClusters(final ClientContext ctx, final ClientTransport transport, final Listener listener)
     {
         this.transport = transport;
-        this.onChange = onChange;
-        connectNs = ctx.keepAliveIntervalNs();
-        answerNs = ctx.keepAliveTimeoutNs();
+        this.listener = listener;
+        members = transport.members;
+        named = ClusterIdentities.parse(ctx.clusterIdentity());
+        firstCheck = new FirstCheck(ctx, transport);
+        isChecked = named.isNamed();
     }
 
     /** A member has sent the identity of its cluster. */
     void onIdentity(final Member member, final long identity)
     {
+        final boolean isNews = !member.hasSentIdentity || identity != member.identity;
         member.hasSentIdentity = true;
-        if (identity != member.identity)
+        member.identity = identity;
+        if (isNews)
         {
-            member.identity = identity;
-            hasIdentity |= 0 != identity;
             compare();
         }
+    }
+
+    /** Whether an address has last answered for the client's cluster. False for null. */
+    boolean isOwn(final Member member)
+    {
+        return null != member && own == member.identity && (0 != own || !named.isNamed());
+    }
+
+    /** Whether an address has answered, but not for the client's cluster. */
+    boolean isForeign(final Member member)
+    {
+        return member.hasSentIdentity && !isOwn(member);
+    }
+
+    /** The client's cluster, for people. */
+    String describeOwn()
+    {
+        return 0 == own && named.isNamed() ? named.toString() : ClusterIdentities.text(own);
     }
 
     /** To be called when the members or their identities have changed. */
     void compare()
     {
         final boolean wasSplit = isSplit();
-        split = transport.members.describeClusters();
+        if (named.isNamed())
+        {
+            bindToNamed();
+        }
+        else
+        {
+            bindToExpected();
+        }
         if (isSplit() != wasSplit)
         {
-            onChange.run();
+            listener.onSplitChanged();
         }
+    }
+
+    private void bindToNamed()
+    {
+        boolean isAnyOpen = false;
+        for (final Member member : members.all())
+        {
+            own = 0 == own && named.allows(member.identity) ? member.identity : own;
+            isAnyOpen |= member.isExpected && (0 == member.identity || own == member.identity);
+        }
+        split = isAnyOpen ? null : "no endpoint leads to cluster " + describeOwn() + " (" +
+            ClientContext.CLUSTER_IDENTITY_PROP_NAME + "). Correct the endpoints, or the setting if the cluster was " +
+            "restored:" + members.describe(member -> "belongs to cluster " + ClusterIdentities.text(member.identity));
+    }
+
+    private void bindToExpected()
+    {
+        if (!isChecked)
+        {
+            members.forgetStrayReport();
+        }
+        split = members.describeClusters();
+        if (isSplit())
+        {
+            return;
+        }
+        long common = 0;
+        for (final Member member : members.all())
+        {
+            common = member.isExpected && 0 != member.identity ? member.identity : common;
+        }
+        if (0 == own && 0 != common)
+        {
+            own = common;
+            for (final Member member : members.all())
+            {
+                // It has answered before the cluster began, which does not mean that it has lost its data.
+                member.hasSentIdentity &= 0 != member.identity;
+            }
+        }
+        else if (common != own && (!isChecked && 0 != common || isOfMost(common)))
+        {
+            own = common;
+            listener.onSuccessor();
+        }
+    }
+
+    private boolean isOfMost(final long identity)
+    {
+        int lead = 0;
+        for (final Member member : members.all())
+        {
+            if (member.isExpected)
+            {
+                lead += member.hasSentIdentity && identity == member.identity ? 1 : -1;
+            }
+        }
+        return lead > 0;
     }
 
     /** Whether members belong to different clusters. Then the client follows no leader and sends no commands. */
@@ -77,8 +179,8 @@ final class MemberClusters
     /** Whether all members that can be expected to answer have done so. */
     boolean isSettled()
     {
-        // Members of version 1 send no identity.
-        return isSettled || !hasIdentity;
+        // A cluster has no identity before its first entry, nor while it has members of version 1.
+        return isChecked || 0 == own;
     }
 
     /** Asks the members that have not sent their identity yet. */
@@ -92,33 +194,25 @@ final class MemberClusters
         {
             return 0;
         }
-        if (!isWaiting)
-        {
-            isWaiting = true;
-            waitingSinceNs = nowNs;
-        }
-        isSettled = true;
-        for (final Member member : transport.members.all())
-        {
-            if (!member.hasSentIdentity)
-            {
-                member.isAskedForIdentity = member.isAskedForIdentity || transport.requests.status(member);
-                isSettled &= nowNs - waitingSinceNs >= (member.isAskedForIdentity ? answerNs : connectNs);
-            }
-        }
-        return isSettled ? 1 : 0;
+        isChecked = firstCheck.isOver(nowNs);
+        return isChecked ? 1 : 0;
     }
 
+    /** A Connect also brings the list of members, which may no longer have the one that belongs to another cluster. */
     private int askAgain(final long nowNs)
     {
-        if (nowNs - retryNs < 0)
+        if (hasAskedAgain && nowNs - askedAgainNs < RETRY_NS)
         {
             return 0;
         }
-        retryNs = nowNs + RETRY_NS;
-        for (final Member member : transport.members.all())
+        hasAskedAgain = true;
+        askedAgainNs = nowNs;
+        for (final Member member : members.all())
         {
-            transport.requests.status(member);
+            if (member.isExpected)
+            {
+                transport.requests.connect(member, 0);
+            }
         }
         return 1;
     }

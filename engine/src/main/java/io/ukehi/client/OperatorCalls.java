@@ -146,7 +146,8 @@ final class OperatorCalls
         final long deadlineNs = clock.nanoTime() + timeoutNs;
         final BooleanSupplier isSent = () ->
         {
-            final int id = isForLeader ? core.leaderId() : memberId;
+            // An operator needs a leader, but no session: the cluster may be unable to confirm one.
+            final int id = !isForLeader ? memberId : core.leader.isFound() ? core.leader.member().id : -1;
             return id > 0 && core.askAdmin(member(id), operation, targetId, subject);
         };
         AdminAnswer answer = null;

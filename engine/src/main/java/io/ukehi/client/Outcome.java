@@ -11,8 +11,8 @@ public enum Outcome
     REJECTED,
 
     /**
-     * The session was lost before the reply came. The command may have been applied, may still be applied, or may be
-     * lost. Only the state machine's content can tell.
+     * No reply came within the message timeout, or the session was lost before it. The command may have been applied,
+     * may still be applied, or may be lost. The next read of the same client that is not stale shows for good which.
      */
     UNKNOWN
 }

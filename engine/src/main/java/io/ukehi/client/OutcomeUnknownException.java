@@ -1,8 +1,9 @@
 package io.ukehi.client;
 
 /**
- * The command was sent, but no reply came in time. It may have been applied, may still be applied, or may be lost. The
- * caller must find out before sending it again.
+ * The command was sent, but no reply came in time. It may have been applied, may still be applied, or may be lost. Read
+ * with the same client before you send it again: that read waits until the command is applied or never will be, unless
+ * it is stale. The read of another client or process is not final.
  */
 public final class OutcomeUnknownException extends UkehiClientException
 {

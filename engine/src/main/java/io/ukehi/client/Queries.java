@@ -24,10 +24,12 @@ final class Queries
     private final Members members;
     private final RequestPublisher requests;
     private final LeaderLink leader;
+    private final MemberClusters clusters;
     private final Listeners listeners;
     private final NanoClock clock;
     private final ClientStats stats;
     private final long timeoutNs;
+    private final int maxOutstanding;
     private final OutstandingQueries outstanding;
     private long lastCorrelationId;
     private Member nextMember;
@@ -36,10 +38,12 @@ final class Queries
         final ClientContext ctx,
         final ClientTransport transport,
         final LeaderLink leader,
+        final MemberClusters clusters,
         final Listeners listeners,
         final ClientStats stats)
     {
         this.leader = leader;
+        this.clusters = clusters;
         this.listeners = listeners;
         this.stats = stats;
         members = transport.members;
@@ -47,7 +51,8 @@ final class Queries
         nextMember = transport.firstMember;
         clock = ctx.nanoClock();
         timeoutNs = ctx.messageTimeoutNs();
-        outstanding = new OutstandingQueries(ctx.maxOutstanding());
+        maxOutstanding = ctx.maxOutstanding();
+        outstanding = new OutstandingQueries(maxOutstanding);
     }
 
     /** Sends a query to the leader or a member; as {@link UkehiClient#offerQuery}. */
@@ -93,7 +98,7 @@ final class Queries
         Member member = nextMember;
         for (int i = 0; i < members.count(); i++, member = members.after(member))
         {
-            if (member != leader.member() && member.isConnected())
+            if (member != leader.member() && member.isExpected && member.isConnected() && !clusters.isForeign(member))
             {
                 return member;
             }
@@ -104,7 +109,7 @@ final class Queries
     /** Why a query cannot be sent to a member now; 0 if it can. */
     private long refusalOf(final Member member, final int length, final long nowNs)
     {
-        if (outstanding.isFull())
+        if (outstanding.isFull() || listeners.keptAnswerCount() >= maxOutstanding)
         {
             return UkehiClient.BACK_PRESSURED;
         }
@@ -164,7 +169,9 @@ final class Queries
     /** Gives up a query without calling a listener. The next one goes to another member. */
     void forget(final long correlationId)
     {
-        outstanding.remove(correlationId);
-        nextMember = members.after(nextMember);
+        if (outstanding.remove(correlationId))
+        {
+            nextMember = members.after(nextMember);
+        }
     }
 }

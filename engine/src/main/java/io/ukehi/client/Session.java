@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
+import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandWindow;
 import io.ukehi.internal.client.Members;
@@ -17,6 +18,11 @@ import org.agrona.concurrent.NanoClock;
 /**
  * The client's session in the cluster, and its commands. The client asks the leader for a session if it has none,
  * numbers its commands, and sends them again, in order, if they may be lost. Owned by the thread that uses the client.
+ * <p>
+ * <b>A command that is reported as unknown stays here</b> until its fate is final, and {@link #hasUnknown()} holds back
+ * reads and new commands meanwhile. The session goes on sending it, so a short timeout costs no lock. If the cluster
+ * answers nothing for a whole session timeout, nobody trusts a lease of this session any more. Only then does the
+ * client close it, and it asks the leader until that confirms the end.
  */
 final class Session
 {
@@ -26,10 +32,20 @@ final class Session
     private static final int MAX_WINDOW_LENGTH = 32 * 1024 * 1024;
     /** After so long without any reply, the client sends all unanswered commands again. */
     private static final long RESEND_NS = 1_000_000_000L;
+    /** The cluster's last sign of life of a session may be this much older than the client's last poll. */
+    private static final long MIN_MARGIN_NS = 1_000_000_000L;
+
     /** The default {@code ukehi.session.timeout}, for members that do not name theirs. */
     private static final long TIMEOUT_DEFAULT_NS = 10_000_000_000L;
 
+    /** How far the client is with closing a session in which commands have no reply. */
+    private enum Closing
+    {
+        NO, DUE, SENT
+    }
+
     private final NanoClock clock;
+    private final ClientPort port;
     private final Members members;
     private final RequestPublisher requests;
     private final Listeners listeners;
@@ -41,6 +57,12 @@ final class Session
     private final long backoffMinNs;
     private final long backoffMaxNs;
     private long id = NONE;
+    /** The id while the program may rely on the session, for any thread. It is 0 before the client closes it. */
+    private volatile long ownedId = NONE;
+    private Closing closing = Closing.NO;
+    private long closeDueNs;
+    /** When a reply came last, or no command was in flight. */
+    private long answeredNs;
     /** Whether the cluster may have ended the session. */
     private boolean isInDoubt;
     /** Whether the cluster has ended it, and has opened another one with the same client id; or is another one. */
@@ -57,11 +79,10 @@ final class Session
     private long readyNs;
     /** When the client last had a leader. */
     private long ledNs;
-    /** Of the cluster that has the session; 0 if it is not known. */
-    private long identity;
     private int windowLimit;
     private boolean isRefused;
-    private boolean isStorageFull;
+    /** Why the leader will not take the oldest command by itself; null if it has not said so. */
+    private ReplyCode obstacle;
     private long openDueNs;
     private long resendDueNs;
     /** Bytes of commands taken since the last message. */
@@ -69,6 +90,9 @@ final class Session
     /** Number after the highest one that was ever sent. */
     private long sentTo = 1;
     private boolean hasProgressed;
+    /** Whether commands were in flight at the last poll. */
+    private boolean isInFlight;
+    /** When a reply came last, or the unanswered commands were sent again. */
     private long progressNs;
     /** Correlation id of the last command in the session before. Added to a command's number, it gives its own id. */
     private long baseId;
@@ -76,6 +100,14 @@ final class Session
     private long closedAt;
     /** Then the number of its last message to the session. */
     private long lastMessage;
+    /** {@link ClientStats#sessions()} at the last session that the state machine closed before its first command. */
+    private long turnedAway;
+    /** Correlation ids of the commands that were sent in that session, above the first and up to the second. */
+    private long turnedAwayAbove;
+    private long turnedAwayTo;
+    /** The client waits so long after that before it asks for the next session; 0 after a reply. */
+    private long pauseNs;
+    private long turnedAwayNs;
 
     Session(
         final ClientContext ctx,
@@ -84,6 +116,7 @@ final class Session
         final Listeners listeners,
         final ClientStats stats)
     {
+        port = transport.port;
         members = transport.members;
         requests = transport.requests;
         this.listeners = listeners;
@@ -96,6 +129,8 @@ final class Session
         backoffMaxNs = ctx.backoffMaxNs();
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         polledNs = clock.nanoTime();
+        answeredNs = polledNs;
+        ledNs = polledNs;
     }
 
     boolean isOpen()
@@ -123,7 +158,7 @@ final class Session
 
     private boolean noticeSilence(final long nowNs)
     {
-        if (nowNs - polledNs < timeoutNs - timeoutNs / 10)
+        if (nowNs - polledNs < timeoutNs - Math.min(timeoutNs / 2, Math.max(timeoutNs / 10, MIN_MARGIN_NS)))
         {
             return false;
         }
@@ -170,16 +205,46 @@ final class Session
         return id;
     }
 
+    /** Any thread: the id, or 0 as soon as the client knows that the session ends. */
+    long ownedId()
+    {
+        return ownedId;
+    }
+
+    /** The session is going to end. The holders of its locks must learn that before the cluster frees them. */
+    void disown()
+    {
+        ownedId = NONE;
+    }
+
+    /** Whether a command that was reported as unknown may still be applied. */
+    boolean hasUnknown()
+    {
+        return listeners.forgottenCount() > 0;
+    }
+
     /** Whether the cluster has as many sessions as it may. */
     boolean isRefused()
     {
         return isRefused;
     }
 
-    /** Whether the leader has refused a command for a full disk, and none was committed since. */
-    boolean isStorageFull()
+    /** Why the leader has refused a command until an operator acts; null if it has not, or one was committed since. */
+    ReplyCode obstacle()
     {
-        return isStorageFull;
+        return obstacle;
+    }
+
+    /** Whether the state machine has closed a session before its first command, after so many were opened. */
+    boolean isTurnedAwayAfter(final long sessionCount)
+    {
+        return turnedAway > sessionCount;
+    }
+
+    /** Whether a command was sent in such a session, and so was not applied. */
+    boolean isTurnedAway(final long correlationId)
+    {
+        return correlationId > turnedAwayAbove && correlationId <= turnedAwayTo;
     }
 
     /** Commands that have not ended. */
@@ -188,20 +253,67 @@ final class Session
         return window.size();
     }
 
-    /**
-     * Whether the client must give up its session: the oldest command has exceeded the message timeout, or the cluster
-     * has replaced the session. Late replies to commands of the old one may still come, so the next session needs
-     * another client id. To be called in every poll.
-     */
-    boolean isOver(final long nowNs)
+    /** Reports commands as unknown that have exceeded the message timeout. To be called in every poll. */
+    int checkTimeouts(final long nowNs)
     {
-        // A command was under way during the silence, or a listener took so long.
+        // A command was in flight during the silence, or a listener took so long.
         noticeSilence(nowNs);
         polledNs = nowNs;
         readyNs = isOpen() ? readyNs : nowNs;
         // A command that could have been offered for so long was given up.
         isCommandWaiting &= nowNs - readyNs < timeoutNs;
-        return isReplaced || window.isExpired(nowNs, messageTimeoutNs);
+        if (hasProgressed || !isInFlight)
+        {
+            hasProgressed = false;
+            answeredNs = nowNs;
+            progressNs = nowNs;
+        }
+        isInFlight = window.size() > 0;
+        if (!isInFlight)
+        {
+            return 0;
+        }
+        int count = 0;
+        for (long sequence; 0 != (sequence = window.pollExpired(nowNs, messageTimeoutNs)); count++)
+        {
+            listeners.giveUp(baseId + sequence);
+        }
+        if (Closing.NO == closing && hasUnknown() && nowNs - answeredNs >= timeoutNs)
+        {
+            disown();
+            closing = Closing.DUE;
+            closeDueNs = nowNs;
+            isInDoubt = true;
+            giveUpAll();
+        }
+        else if (port.isReadOnly())
+        {
+            giveUpAll();
+        }
+        return count;
+    }
+
+    /** Reports all commands in flight as unknown. */
+    private void giveUpAll()
+    {
+        final long end = window.next();
+        for (long sequence = window.firstUnanswered();
+            sequence < end && window.size() > listeners.forgottenCount(); sequence++)
+        {
+            if (window.contains(sequence))
+            {
+                listeners.giveUp(baseId + sequence);
+            }
+        }
+    }
+
+    /**
+     * Whether the cluster no longer has the session. Late replies to its commands may still come, so the next session
+     * needs another client id.
+     */
+    boolean isReplaced()
+    {
+        return isReplaced;
     }
 
     /** Whether the state machine has closed the session. */
@@ -260,7 +372,7 @@ final class Session
     /** Whether there is something to be sent. */
     boolean isDue()
     {
-        return 0 != window.due();
+        return Closing.NO == closing && 0 != window.due();
     }
 
     /** With a leader: sends due commands, as many in a message as fit into a datagram. Returns their number. */
@@ -306,9 +418,19 @@ final class Session
     int doWork(final long nowNs)
     {
         ledNs = nowNs;
+        if (Closing.DUE == closing)
+        {
+            return close(nowNs);
+        }
         if (!isOpen())
         {
-            if (nowNs - openDueNs < 0)
+            if (Closing.SENT == closing && port.isReadOnly())
+            {
+                // No member would answer the request for a session, and none takes this client's commands.
+                isReplaced = true;
+                return 1;
+            }
+            if (nowNs - openDueNs < 0 || nowNs - turnedAwayNs < pauseNs && pauseNs > 0)
             {
                 return 0;
             }
@@ -316,12 +438,7 @@ final class Session
             requests.openSession(leader.member());
             return 1;
         }
-        if (hasProgressed || 0 == window.size())
-        {
-            hasProgressed = false;
-            progressNs = nowNs;
-        }
-        else if (nowNs - progressNs >= RESEND_NS)
+        if (nowNs - progressNs >= RESEND_NS)
         {
             progressNs = nowNs;
             window.rewind();
@@ -329,14 +446,26 @@ final class Session
         return flush(nowNs);
     }
 
-    /** A restored cluster has no such session, or an earlier state of it. 0 means that the identity is not known. */
-    void onIdentity(final long ofLeader)
+    /** A Close has no answer, and ends the connection. The next request for a session shows whether it has worked. */
+    private int close(final long nowNs)
     {
-        if (0 != ofLeader)
+        if (nowNs - closeDueNs < 0)
         {
-            isReplaced |= NONE != id && 0 != identity && identity != ofLeader;
-            identity = ofLeader;
+            return 0;
         }
+        closing = Closing.SENT;
+        closeDueNs = nowNs + RESEND_NS;
+        requests.close(leader.member());
+        leader.member().isOpen = false;
+        leader.search(leader.member(), nowNs);
+        return 1;
+    }
+
+    /** A restored cluster has no such session, or an earlier state of it. */
+    void onOtherCluster()
+    {
+        disown();
+        isReplaced |= NONE != id;
     }
 
     /** A leader was found, or elected again. Commands of an earlier term may be lost. */
@@ -360,21 +489,25 @@ final class Session
         final short code = opened.codeRaw();
         if (code == ConnectCode.OK.value() && opened.sessionId() > 0 && opened.window() > 0)
         {
-            isReplaced = isInDoubt && opened.sessionId() != id;
-            if (isReplaced)
+            isReplaced |= isInDoubt && opened.sessionId() != id;
+            if (isReplaced || Closing.NO != closing)
             {
+                closing = Closing.NO == closing ? closing : Closing.DUE;
                 return true;
             }
             stats.sessions += isInDoubt ? 0 : 1;
             isConfirmed = isInDoubt;
             isInDoubt = false;
             id = opened.sessionId();
+            ownedId = 0 == closedAt ? id : NONE;
             timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
             windowLimit = Math.min(maxOutstanding, opened.window());
             isRefused = false;
             return true;
         }
         isRefused = code == ConnectCode.SESSION_LIMIT.value();
+        // The leader refuses no client that still has a session.
+        isReplaced |= isRefused && isInDoubt;
         return isRefused;
     }
 
@@ -396,6 +529,7 @@ final class Session
         final ReplyCode code = CODES[reply.codeRaw()];
         if (ReplyCode.SESSION_LOST == code && reply.index() > 0)
         {
+            disown();
             closedAt = reply.index();
             lastMessage = reply.token();
             return true;
@@ -407,7 +541,8 @@ final class Session
                 if (window.remove(sequence))
                 {
                     hasProgressed = true;
-                    isStorageFull = false;
+                    obstacle = null;
+                    pauseNs = 0;
                     listeners.onReply(baseId + sequence, Outcome.COMMITTED, code, reply.index(), reply.token(),
                         buffer, offset, length);
                 }
@@ -416,11 +551,20 @@ final class Session
                     stats.late++;
                 }
             }
-            // The code may be of a later version; and a command that is too long for a new leader blocks those after
-            // it.
-            case SESSION_LOST, NULL_VAL, REJECTED_TOO_LARGE ->
+            case SESSION_LOST ->
             {
                 return false;
+            }
+            // The code is of a later version, or a new leader takes only shorter commands. An earlier leader may have
+            // taken this one all the same, and it blocks those after it.
+            case NULL_VAL, REJECTED_TOO_LARGE ->
+            {
+                if (window.contains(sequence))
+                {
+                    obstacle = code;
+                    resendDueNs = clock.nanoTime() + RESEND_NS;
+                    giveUpAll();
+                }
             }
             default ->
             {
@@ -439,7 +583,7 @@ final class Session
      */
     private void onNotTaken(final ReplyCode code, final int leaderId, final long nowNs)
     {
-        isStorageFull |= ReplyCode.REJECTED_STORAGE == code;
+        obstacle = ReplyCode.REJECTED_STORAGE == code ? code : obstacle;
         switch (code)
         {
             case REJECTED_NOT_LEADER -> leader.search(members.withId(leaderId), nowNs);
@@ -462,7 +606,16 @@ final class Session
     /** The session has ended. Ends all unanswered commands as unknown; returns their number. */
     int lose()
     {
+        if (1 == closedAt)
+        {
+            turnedAway = stats.sessions;
+            turnedAwayAbove = baseId;
+            turnedAwayTo = baseId + window.next() - 1;
+            turnedAwayNs = clock.nanoTime();
+            pauseNs = Math.clamp(2 * pauseNs, backoffMinNs, backoffMaxNs);
+        }
         id = NONE;
+        closing = Closing.NO;
         closedAt = 0;
         isInDoubt = false;
         isReplaced = false;

@@ -18,6 +18,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -39,9 +40,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <b>The cluster applies a command once.</b> It keeps a session for the client in its log, in which commands are
  * numbered. If the leader is lost or refuses a command, the client sends it again to the next leader, with all commands
  * after it. The cluster applies each number once and repeats its first reply. It applies the commands of a client in
- * the order in which they were offered. An outcome is {@link Outcome#UNKNOWN} only if the session is lost: the cluster
- * did not hear from the client for the session timeout, or the client got no reply within the message timeout. The
- * client then opens a new session.
+ * the order in which they were offered.
+ * <p>
+ * <b>An outcome is {@link Outcome#UNKNOWN}</b> if the client got no reply within the message timeout, or its session
+ * was lost. The client then holds back its commands and all reads but stale ones, until the cluster has applied the
+ * command or never will. So the next read of this client is final. The read of another client is not.
+ * <p>
+ * <b>A listener</b> may offer commands and queries, open and close subscriptions, and close the client. A call that
+ * polls or waits throws an {@link IllegalStateException} there, and changes nothing.
  * <p>
  * A call that waits polls the client itself. Unless it takes a listener for other commands, no command of
  * {@link #offer} may be outstanding. In the steady state, {@link #offer} and {@link #poll} allocate nothing.
@@ -56,7 +62,10 @@ public final class UkehiClient implements AutoCloseable
     /** Members answer, but none of them leads now: poll and try again. The command was not sent. */
     public static final long NO_LEADER = LeaderFinder.NO_LEADER;
 
-    /** Too many commands are under way, in the client or the cluster: poll and try again. The command was not sent. */
+    /**
+     * Too many commands are in flight, or one with an unknown outcome may still be applied: poll and try again. The
+     * command was not sent.
+     */
     public static final long BACK_PRESSURED = Publication.BACK_PRESSURED;
 
     /** The client is closed. The command was not sent. */
@@ -100,6 +109,7 @@ public final class UkehiClient implements AutoCloseable
     private final WaitingCalls calls;
     private final OperatorCalls operator;
     private final long messageTimeoutNs;
+    private final NanoClock nanoClock;
 
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
     {
@@ -116,6 +126,7 @@ public final class UkehiClient implements AutoCloseable
         calls = new WaitingCalls(core, ctx);
         operator = new OperatorCalls(core, ctx, calls);
         messageTimeoutNs = ctx.messageTimeoutNs();
+        nanoClock = ctx.nanoClock();
     }
 
     /**
@@ -190,6 +201,7 @@ public final class UkehiClient implements AutoCloseable
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
         core.checkThread();
+        calls.checkOffer();
         return core.offer(buffer, offset, length);
     }
 
@@ -238,7 +250,7 @@ public final class UkehiClient implements AutoCloseable
         }
         try
         {
-            final int workCount = core.poll(replyListener, queryListener);
+            final int workCount = core.poll(replyListener, queryListener, true);
             core.listeners.rethrow();
             return workCount;
         }
@@ -777,10 +789,19 @@ public final class UkehiClient implements AutoCloseable
         return core.isClosed() ? State.CLOSED : core.isConnected() ? State.CONNECTED : State.CONNECTING;
     }
 
-    /** The session in the cluster, greater than 0 and greater than all before; 0 while there is none. */
+    /**
+     * The session in the cluster, greater than 0 and greater than all before; 0 while there is none. Any thread may
+     * call this. It is 0 before the client closes the session, so whoever relies on a lock of the session can check it.
+     */
     public long sessionId()
     {
-        return core.session.id();
+        return core.session.ownedId();
+    }
+
+    /** The clock of the client's timeouts. */
+    public NanoClock nanoClock()
+    {
+        return nanoClock;
     }
 
     /**

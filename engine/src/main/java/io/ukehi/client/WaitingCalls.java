@@ -29,6 +29,7 @@ final class WaitingCalls
     private final QueryListener queryListener = this::onAnswer;
     private final BooleanSupplier isQueryEnded = () -> null != this.queryCode;
     private final BooleanSupplier isCommandEnded;
+    private boolean isWaiting;
     private ReplyListener others;
     private MutableDirectBuffer result;
     private int resultLength;
@@ -57,7 +58,7 @@ final class WaitingCalls
         {
             return false;
         }
-        final int workCount = core.poll(replyListener, queryListener);
+        final int workCount = core.poll(replyListener, queryListener, false);
         // A listener's exception must not leave the command outstanding: no later call could wait.
         if (0 == commandId)
         {
@@ -106,7 +107,7 @@ final class WaitingCalls
     {
         if (core.giveUpIfReadOnly())
         {
-            throw Explanations.readOnly();
+            throw Explanations.readOnly(core);
         }
     }
 
@@ -130,7 +131,9 @@ final class WaitingCalls
         begin(reply, listener);
         try
         {
+            catchUp();
             final long deadlineNs = clock.nanoTime() + ctx.messageTimeoutNs();
+            final long sessionCount = core.stats.sessions;
             core.session.onNewCommand();
             long id;
             while ((id = core.offer(buffer, offset, length)) < 0)
@@ -146,6 +149,10 @@ final class WaitingCalls
                     checkInterrupt("before the command was taken");
                     throw Explanations.notTaken(core, ctx);
                 }
+                if (core.session.isTurnedAwayAfter(sessionCount))
+                {
+                    throw Explanations.turnedAway();
+                }
             }
             awaitReply(id);
             return fitting("the command is committed, but its reply");
@@ -156,7 +163,7 @@ final class WaitingCalls
         }
     }
 
-    /** The wait needs no timeout: the session ends a command that exceeds the message timeout. */
+    /** The wait needs no timeout: the session reports a command that exceeds the message timeout. */
     private void awaitReply(final long id)
     {
         final long startNs = clock.nanoTime();
@@ -169,7 +176,7 @@ final class WaitingCalls
             throw new OutcomeUnknownException(id, core.clusters.isSplit() ?
                 "no reply, and now " + core.clusters.split() : "interrupted while waiting for the reply");
         }
-        core.listeners.rethrow();
+        core.listeners.rethrowAfterCommand();
         if (Outcome.UNKNOWN == outcome)
         {
             throw Explanations.unknown(core, ctx, id, clock.nanoTime() - startNs);
@@ -194,6 +201,7 @@ final class WaitingCalls
         begin(answer, listener);
         try
         {
+            catchUp();
             final long deadlineNs = clock.nanoTime() + timeoutNs;
             long tryNs = FIRST_TRY_NS;
             QueryCode code = QueryCode.NULL_VAL;
@@ -276,6 +284,10 @@ final class WaitingCalls
             queryFailure = Explanations.failureOf(code, buffer, offset, length);
             keep(buffer, offset, QueryCode.FAILED == code ? 0 : length);
         }
+        else
+        {
+            core.listeners.keepAnswer(correlationId, code, memberId, index, AsyncCalls.copy(buffer, offset, length));
+        }
     }
 
     private void keep(final DirectBuffer buffer, final int offset, final int length)
@@ -304,11 +316,22 @@ final class WaitingCalls
         begin(null, null);
         try
         {
+            catchUp();
             return body.get();
         }
         finally
         {
             end();
+        }
+    }
+
+    /** Throws if a listener offers a command during a call that could not report its outcome. */
+    void checkOffer()
+    {
+        if (isWaiting && null == others)
+        {
+            throw new IllegalStateException("a listener must not offer a command during a call that waits and has " +
+                "no listener for other commands: offer it after the call");
         }
     }
 
@@ -324,12 +347,30 @@ final class WaitingCalls
             core.release();
             throw new IllegalStateException("commands are outstanding, and no listener would receive their outcomes");
         }
+        isWaiting = true;
         result = into;
         others = listener;
     }
 
+    /** Throws what a listener has thrown earlier, while that still means that this call has done nothing. */
+    private void catchUp()
+    {
+        // Such a call fails without a poll, so a program that makes only these would never see the remedy.
+        if (core.clusters.isSplit() || null != core.transport.port.refusal())
+        {
+            core.poll(replyListener, queryListener, false);
+        }
+        core.listeners.rethrow();
+    }
+
     private void end()
     {
+        if (queryId > 0)
+        {
+            // A listener may have ended the call with an exception. Nobody wants the answer then.
+            core.queries.forget(queryId);
+        }
+        isWaiting = false;
         commandId = 0;
         queryId = 0;
         result = null;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -46,6 +47,8 @@ public final class KvClient
     private Consistency consistency = Consistency.LINEARIZABLE;
     private long maxLagNs;
     private long readTimeoutNs;
+    /** Whether a call waits for its reply. The client may send its command at any time until then. */
+    private boolean isWaiting;
 
     /** Uses a client that has no other commands under way during a call. */
     public KvClient(final UkehiClient client)
@@ -100,7 +103,7 @@ public final class KvClient
     public synchronized long put(final byte[] key, final byte[] value)
     {
         wrap(key, value);
-        request(KvCodec.encodePut(command, 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
+        request(KvCodec.encodePut(command(), 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
         checkStatus(KvStatus.OK, KvStatus.OK);
         return reply.version();
     }
@@ -138,7 +141,7 @@ public final class KvClient
      */
     public synchronized KvTransactionResult commit(final KvTransaction transaction)
     {
-        request(transaction.encode(command, 0));
+        request(transaction.encode(command(), 0));
         checkKnown("transactions and keys that expire");
         final boolean isDone = KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.CAS_MISMATCH);
         final long number = reply.version();
@@ -170,7 +173,7 @@ public final class KvClient
     public synchronized long putUnlessLock(final byte[] key, final byte[] value)
     {
         wrap(key, value);
-        request(KvCodec.encodeCasAbsent(command, 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
+        request(KvCodec.encodeCasAbsent(command(), 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
         while (KvStatus.OK != checkStatus(KvStatus.OK, KvStatus.CAS_MISMATCH))
         {
             if (KvLocks.isLock(reply.buffer(), reply.valueOffset(), reply.valueLength()))
@@ -180,8 +183,8 @@ public final class KvClient
             final long found = reply.version();
             wrap(key, value);
             request(KvCodec.NO_VERSION == found ?
-                KvCodec.encodeCasAbsent(command, 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length) :
-                KvCodec.encodeCasVersion(command, 0, keyBuffer, 0, key.length, found, valueBuffer, 0, value.length));
+                KvCodec.encodeCasAbsent(command(), 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length) :
+                KvCodec.encodeCasVersion(command(), 0, keyBuffer, 0, key.length, found, valueBuffer, 0, value.length));
         }
         return reply.version();
     }
@@ -204,7 +207,7 @@ public final class KvClient
     public synchronized KvEntry getEntry(final byte[] key)
     {
         keyBuffer.wrap(key);
-        query(KvCodec.encodeGet(command, 0, keyBuffer, 0, key.length));
+        query(KvCodec.encodeGet(command(), 0, keyBuffer, 0, key.length));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_FOUND) ?
             new KvEntry(key.clone(), value(), reply.version()) : null;
     }
@@ -218,7 +221,7 @@ public final class KvClient
     public synchronized long expiryNs(final byte[] key)
     {
         keyBuffer.wrap(key);
-        query(KvCodec.encodeKeyCommand(command, 0, KvCodec.OP_EXPIRY, keyBuffer, 0, key.length));
+        query(KvCodec.encodeKeyCommand(command(), 0, KvCodec.OP_EXPIRY, keyBuffer, 0, key.length));
         checkKnown("keys that expire");
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_FOUND) ?
             reply.buffer().getLong(reply.valueOffset(), LITTLE_ENDIAN) : 0;
@@ -228,7 +231,7 @@ public final class KvClient
     public synchronized boolean delete(final byte[] key)
     {
         keyBuffer.wrap(key);
-        request(KvCodec.encodeDelete(command, 0, keyBuffer, 0, key.length));
+        request(KvCodec.encodeDelete(command(), 0, keyBuffer, 0, key.length));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_FOUND);
     }
 
@@ -251,12 +254,12 @@ public final class KvClient
         wrap(key, value);
         if (null == expected)
         {
-            request(KvCodec.encodeCasAbsent(command, 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
+            request(KvCodec.encodeCasAbsent(command(), 0, keyBuffer, 0, key.length, valueBuffer, 0, value.length));
         }
         else
         {
             otherBuffer.wrap(expected);
-            request(KvCodec.encodeCas(command, 0, keyBuffer, 0, key.length,
+            request(KvCodec.encodeCas(command(), 0, keyBuffer, 0, key.length,
                 otherBuffer, 0, expected.length, valueBuffer, 0, value.length));
         }
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.CAS_MISMATCH);
@@ -278,7 +281,7 @@ public final class KvClient
     {
         wrap(key, value);
         request(KvCodec.encodeCasVersion(
-            command, 0, keyBuffer, 0, key.length, expectedVersion, valueBuffer, 0, value.length));
+            command(), 0, keyBuffer, 0, key.length, expectedVersion, valueBuffer, 0, value.length));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.CAS_MISMATCH);
     }
 
@@ -316,7 +319,7 @@ public final class KvClient
             keyBuffer.wrap(start);
             otherBuffer.wrap(end);
             valueBuffer.wrap(beginning);
-            query(KvCodec.encodeScan(command, 0, flags, limit - entries.size(), KvCodec.MAX_REPLY_LENGTH,
+            query(KvCodec.encodeScan(command(), 0, flags, limit - entries.size(), KvCodec.MAX_REPLY_LENGTH,
                 keyBuffer, 0, start.length, otherBuffer, 0, end.length, valueBuffer, 0, beginning.length));
             checkStatus(KvStatus.OK, KvStatus.OK);
             if (0 == reply.entriesLeft())
@@ -384,7 +387,7 @@ public final class KvClient
         {
             throw new IllegalArgumentException(from + " is the position of a topic, not that of a watch");
         }
-        request(KvCodec.encodeWatch(command, 0));
+        request(KvCodec.encodeWatch(command(), 0));
         if (KvStatus.MALFORMED == reply.status())
         {
             throw new KvException(KvStatus.MALFORMED, "not all members of the cluster know watches: upgrade them");
@@ -431,7 +434,7 @@ public final class KvClient
     {
         final byte[] key = name.getBytes(UTF_8);
         keyBuffer.wrap(key);
-        request(KvCodec.encodeAcquire(command, 0, keyBuffer, 0, key.length, leaseNs));
+        request(KvCodec.encodeAcquire(command(), 0, keyBuffer, 0, key.length, leaseNs));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.HELD) ? lock(name) : null;
     }
 
@@ -445,7 +448,7 @@ public final class KvClient
     {
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
-        request(KvCodec.encodeRenew(command, 0, keyBuffer, 0, key.length, lock.token(), leaseNs));
+        request(KvCodec.encodeRenew(command(), 0, keyBuffer, 0, key.length, lock.token(), leaseNs));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD) ? lock(lock.name()) : null;
     }
 
@@ -454,7 +457,7 @@ public final class KvClient
     {
         final byte[] key = lock.name().getBytes(UTF_8);
         keyBuffer.wrap(key);
-        request(KvCodec.encodeRelease(command, 0, keyBuffer, 0, key.length, lock.token()));
+        request(KvCodec.encodeRelease(command(), 0, keyBuffer, 0, key.length, lock.token()));
         return KvStatus.OK == checkStatus(KvStatus.OK, KvStatus.NOT_HELD);
     }
 
@@ -474,17 +477,44 @@ public final class KvClient
         valueBuffer.wrap(value);
     }
 
+    /** The buffer for the next command. The lock on this object does not keep out a listener on the same thread. */
+    private MutableDirectBuffer command()
+    {
+        if (isWaiting)
+        {
+            throw new IllegalStateException("a listener must not call the store, because it runs inside a call that " +
+                "waits: note what it has to do, and do that after the call, or use a second client");
+        }
+        return command;
+    }
+
     private void request(final int length)
     {
-        onReply(client.request(command, 0, length, replyBuffer, others));
+        isWaiting = true;
+        try
+        {
+            onReply(client.request(command, 0, length, replyBuffer, others));
+        }
+        finally
+        {
+            isWaiting = false;
+        }
     }
 
     private void query(final int length)
     {
-        onReply(0 == readTimeoutNs ?
-            client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
-            client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others,
+        isWaiting = true;
+        try
+        {
+            onReply(0 == readTimeoutNs ?
+                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
+                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others,
                 readTimeoutNs));
+        }
+        finally
+        {
+            isWaiting = false;
+        }
     }
 
     private void onReply(final int replyLength)

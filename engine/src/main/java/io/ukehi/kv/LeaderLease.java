@@ -1,6 +1,8 @@
 package io.ukehi.kv;
 
-import org.agrona.concurrent.NanoClock;
+import io.ukehi.client.OutcomeUnknownException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
 
 /**
  * Holds a lock for as long as possible, to elect one of several programs as the leader of something outside the
@@ -19,7 +21,8 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * The lease counts from before the request, on this program's monotonic clock, and is a twentieth shorter than the
  * cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no longer than
- * {@code ukehi.session.timeout}. It is renewed after a third of that time. Release it before you close the client.
+ * {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the
+ * client is closed or learns that its session has ended. A call that times out does not end it.
  * <p>
  * Used by the thread of the {@link KvClient}, which must also poll the client below it. Any thread may call
  * {@link #isHeld} and {@link #token()}, also while {@link #doWork} waits for a cluster that is out of reach.
@@ -32,48 +35,20 @@ public final class LeaderLease
     private static final int RENEWALS = 3;
     private static final int DRIFT_PART = 20;
 
-    /** What a lease needs of a cluster and of its clock, so that both can be simulated. */
-    interface Cluster extends NanoClock
+    /** A lock, the session that holds it, and when this program ceases to trust it. */
+    private record Held(KvLock lock, long sessionId, long endNs)
     {
-        /** Renews a lock, or acquires it if there is none. Returns null if it is not held. */
-        KvLock hold(KvLock lock, long leaseNs);
-
-        void release(KvLock lock);
-
-        long sessionTimeoutNs();
     }
 
-    private record Store(KvClient store, String name) implements Cluster
-    {
-        @Override
-        public KvLock hold(final KvLock lock, final long leaseNs)
-        {
-            return null == lock ? store.acquire(name, leaseNs) : store.renew(lock, leaseNs);
-        }
-
-        @Override
-        public void release(final KvLock lock)
-        {
-            store.release(lock);
-        }
-
-        @Override
-        public long sessionTimeoutNs()
-        {
-            return store.client().sessionTimeoutNs();
-        }
-
-        @Override
-        public long nanoTime()
-        {
-            return System.nanoTime();
-        }
-    }
-
-    private final Cluster cluster;
+    private final KvClient store;
+    private final UkehiClient client;
+    private final String name;
     private final long leaseNs;
-    private volatile KvLock lock;
-    private volatile long endNs;
+    private volatile Held held;
+    /** The lock from its acquisition until the store has taken it back or refused a renewal; otherwise null. */
+    private KvLock unreleased;
+    /** Whether the session may have the lock by a command whose outcome is unknown. */
+    private boolean isPerhapsAcquired;
     private long dueNs;
     private boolean hasBegun;
 
@@ -84,12 +59,9 @@ public final class LeaderLease
      */
     public LeaderLease(final KvClient store, final String name, final long leaseNs)
     {
-        this(new Store(store, name), leaseNs);
-    }
-
-    LeaderLease(final Cluster cluster, final long leaseNs)
-    {
-        this.cluster = cluster;
+        this.store = store;
+        this.client = store.client();
+        this.name = name;
         this.leaseNs = leaseNs;
     }
 
@@ -106,18 +78,35 @@ public final class LeaderLease
         {
             return isHeld(nowNs);
         }
-        final long askedNs = cluster.nanoTime();
-        final KvLock held = cluster.hold(lock, leaseNs);
+        final long askedNs = client.nanoClock().nanoTime();
+        final Held before = held;
+        final KvLock lock = null == before ? acquire() : store.renew(before.lock, leaseNs);
+        unreleased = lock;
         // The request was also a sign of life of the session.
-        final long safeNs = Math.min(leaseNs, cluster.sessionTimeoutNs());
-        if (null != held)
-        {
-            endNs = nowNs + safeNs - safeNs / DRIFT_PART;
-        }
-        lock = held;
+        final long safeNs = Math.min(leaseNs, client.sessionTimeoutNs());
+        // The reply may have come together with the end of its session.
+        final long sessionId = client.sessionId();
+        held = null == lock || 0 == sessionId ? null : new Held(lock, sessionId, nowNs + safeNs - safeNs / DRIFT_PART);
         dueNs = nowNs + safeNs / RENEWALS;
         hasBegun = true;
-        return isHeld(nowNs + cluster.nanoTime() - askedNs);
+        return isHeld(nowNs + client.nanoClock().nanoTime() - askedNs);
+    }
+
+    private KvLock acquire()
+    {
+        final boolean wasPerhapsAcquired = isPerhapsAcquired;
+        isPerhapsAcquired = true;
+        try
+        {
+            unreleased = store.acquire(name, leaseNs);
+            isPerhapsAcquired = false;
+            return unreleased;
+        }
+        catch (final UkehiClientException ex)
+        {
+            isPerhapsAcquired = wasPerhapsAcquired || ex instanceof OutcomeUnknownException;
+            throw ex;
+        }
     }
 
     /**
@@ -127,25 +116,34 @@ public final class LeaderLease
      */
     public boolean isHeld(final long nowNs)
     {
-        return null != lock && nowNs - endNs < 0;
+        final Held now = held;
+        return null != now && nowNs - now.endNs < 0 && now.sessionId == client.sessionId();
     }
 
     /** The fencing token of the acquisition, or {@link #NO_TOKEN}; the same for as long as the lock is held. */
     public long token()
     {
-        final KvLock held = lock;
-        return null == held ? NO_TOKEN : held.token();
+        final Held now = held;
+        return null == now ? NO_TOKEN : now.lock.token();
     }
 
-    /** Releases the lock, so that others need not wait for the end of the lease. */
+    /**
+     * Releases the lock, so that others need not wait for the end of the lease. It throws like {@link KvClient}; the
+     * lock is then no longer held, and the next call tries again.
+     */
     public void release()
     {
-        if (null != lock)
+        hasBegun &= null == held;
+        held = null;
+        if (isPerhapsAcquired)
         {
-            final KvLock held = lock;
-            lock = null;
-            hasBegun = false;
-            cluster.release(held);
+            // Only the holder of the token can release, and the holder of the lock is told its token again.
+            acquire();
+        }
+        if (null != unreleased)
+        {
+            store.release(unreleased);
+            unreleased = null;
         }
     }
 }

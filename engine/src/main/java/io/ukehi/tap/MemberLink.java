@@ -7,6 +7,7 @@ import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.client.ClientTransport;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.client.ContextAccess;
 import io.ukehi.internal.client.LinkCounts;
 import io.ukehi.internal.client.Member;
@@ -40,6 +41,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     private final Members members;
     private final NanoClock clock;
     private final LogReceiver owner;
+    private final ClusterIdentities named;
     private final long connectNs;
     /** Whose turn it is. The subscriber is connected if that member is open. */
     private Member member;
@@ -56,6 +58,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     MemberLink(final ClientContext ctx, final LogReceiver owner)
     {
         this.owner = owner;
+        named = ClusterIdentities.parse(ctx.clusterIdentity());
         clock = ctx.nanoClock();
         connectNs = PATIENCE * (ctx.keepAliveIntervalNs() + ctx.keepAliveTimeoutNs()) / 2;
         sinceNs = clock.nanoTime();
@@ -102,7 +105,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     private int connect(final long nowNs)
     {
-        if (!isAsked && transport.requests.connect(member, 1, 0))
+        if (!isAsked && transport.requests.connect(member, 1))
         {
             isAsked = true;
             sinceNs = nowNs;
@@ -153,7 +156,8 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     public void onConnectReply(final ConnectReplyDecoder reply, final int image)
     {
         final long nowNs = clock.nanoTime();
-        if (!isAsked || member.isOpen || reply.nodeId() != member.id)
+        if (!isAsked || member.isOpen || reply.nodeId() != member.id ||
+            member != members.askedBy(reply.correlationId()))
         {
             return;
         }
@@ -200,7 +204,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         {
             return "runs a version without subscriptions";
         }
-        if (!isOfHistory(reply.identity()) && !isSuccessor(reply))
+        if (!named.allows(reply.identity()) || !isOfHistory(reply.identity()) && !isSuccessor(reply))
         {
             return 0 == reply.identity() ? "belongs to no cluster yet" : "belongs to another cluster";
         }

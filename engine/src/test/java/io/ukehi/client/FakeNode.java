@@ -94,6 +94,8 @@ public final class FakeNode implements AutoCloseable
     public long term = 1;
     /** Of its cluster. */
     public long identity;
+    /** Members that it has heard from another cluster. */
+    public int foreignMembers;
     /** Members that the client has told of in its last Connect. */
     public int endpointCount;
     /** Whether it speaks as a node of version 1 does. */
@@ -370,7 +372,7 @@ public final class FakeNode implements AutoCloseable
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(correlationId)
             .term(term).nodeId(nodeId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
-            .identity(identity).groupCount(1);
+            .identity(identity).groupCount(1).foreignMembers(foreignMembers);
         send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }
 

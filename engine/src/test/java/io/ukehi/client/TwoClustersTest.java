@@ -3,6 +3,7 @@ package io.ukehi.client;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One list of endpoints, and members that belong to two clusters. */
 @Tag("aeron")
@@ -144,5 +147,140 @@ class TwoClustersTest
         cluster.node(3).identity = 0;
         final UkehiClient client = cluster.connect(cluster.context().connectTimeoutNs(MILLISECONDS.toNanos(5_000)));
         assertEquals(8, client.request(buffer, 0, 8, new ExpandableArrayBuffer()));
+    }
+
+    @Test
+    void shouldGoOnWhenTheMistakeIsCorrectedThoughTheProgramNeverPolls()
+    {
+        lead(3, OTHER);
+        try (UkehiClient client = UkehiClient.open(cluster.context()))
+        {
+            assertThrows(TwoClustersException.class, () -> client.request(buffer, 0, 8, new ExpandableArrayBuffer()));
+            cluster.node(3).follow(2, 5);
+            cluster.node(3).identity = ONE;
+            while (cluster.node(2).commands.isEmpty() && !Thread.currentThread().isInterrupted())
+            {
+                try
+                {
+                    client.request(buffer, 0, 8, new ExpandableArrayBuffer());
+                }
+                catch (final TwoClustersException notYet)
+                {
+                    cluster.idle();
+                }
+            }
+            assertEquals(List.of(1L), cluster.node(2).commands);
+        }
+    }
+
+    /** Whether a new client gets its session within a second of a clock that the test moves. */
+    private boolean isConnectedSoon(final ClientContext context)
+    {
+        final long[] nowNs = {0};
+        try (UkehiClient client = UkehiClient.open(context.nanoClock(() -> nowNs[0])))
+        {
+            cluster.await(client, ends, "the leader's answer", () ->
+            {
+                // Time passes only while the search needs it, so that a slow machine uses none of the second.
+                nowNs[0] += 0 == cluster.node(2).connectCount ? MILLISECONDS.toNanos(1) : 0;
+                return client.core.leader.isFound();
+            });
+            // A pause of the program is no time for members to answer.
+            nowNs[0] += SECONDS.toNanos(5);
+            final long foundNs = nowNs[0];
+            while (nowNs[0] - foundNs < SECONDS.toNanos(1) && 0 == cluster.node(2).openCount)
+            {
+                nowNs[0] += MILLISECONDS.toNanos(20);
+                cluster.run(client, ends, 10);
+            }
+            final boolean isSoon = cluster.node(2).openCount > 0;
+            cluster.await(client, ends, "a session in the end", () ->
+            {
+                nowNs[0] += MILLISECONDS.toNanos(1);
+                return client.sessionId() > 0;
+            });
+            return isSoon;
+        }
+    }
+
+    @Test
+    void shouldGoOnSoonWhenOneOfThreeIsDown()
+    {
+        cluster.node(1).close();
+        assertTrue(isConnectedSoon(cluster.context()));
+    }
+
+    @Test
+    void shouldWaitLongerWhenTheSilentMembersMayBeAnotherSite()
+    {
+        cluster.node(1).close();
+        cluster.node(3).close();
+        assertFalse(isConnectedSoon(cluster.context()));
+    }
+
+    @Test
+    void shouldWaitLongerForOneMemberWhenAnotherHasHeardOfASecondCluster()
+    {
+        cluster.node(1).close();
+        cluster.node(2).foreignMembers = 1;
+        assertFalse(isConnectedSoon(cluster.context()));
+    }
+
+    @Test
+    void shouldWaitForNobodyWhenTheClusterIsNamed()
+    {
+        cluster.node(1).close();
+        cluster.node(3).close();
+        assertTrue(isConnectedSoon(cluster.context().clusterIdentity("0000000000001111")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "0000000000001111", "0x0000000000001111", " '0000000000001111'\r", "00000000000000AB,0000000000001111"})
+    void shouldUseTheNamedClusterWhenTheEndpointsLeadToTwo(final String identity)
+    {
+        lead(3, OTHER);
+        final UkehiClient client = cluster.connect(cluster.context().clusterIdentity(identity));
+        assertEquals(8, client.request(buffer, 0, 8, new ExpandableArrayBuffer()));
+        assertEquals(0, cluster.node(3).openCount);
+    }
+
+    @Test
+    void shouldRefuseAtOnceWhenNoEndpointLeadsToTheNamedCluster()
+    {
+        final String message = assertThrows(TwoClustersException.class,
+            () -> UkehiClient.connect(cluster.context().clusterIdentity("ffff000000000002"))).getMessage();
+        assertTrue(message.startsWith("no endpoint leads to cluster ffff000000000002"), message);
+        assertTrue(message.contains("member 2: belongs to cluster 0000000000001111"), message);
+        assertEquals(0, cluster.node(2).openCount);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "000000000000111", "0000000000000000", "cluster 0000000000001111"})
+    void shouldNameTheSettingWhenItHoldsNoIdentity(final String identity)
+    {
+        final String message = assertThrows(ClientConfigurationException.class,
+            () -> cluster.context().clusterIdentity(identity).conclude()).getMessage();
+        assertTrue(message.contains("ukehi.client.cluster.identity") && message.contains("ukehi status"), message);
+    }
+
+    @Test
+    void shouldStayAwayWhenARemovedMembersAddressLeadsToAnotherCluster()
+    {
+        final String endpoints = cluster.endpoint(1) + "," + cluster.endpoint(2);
+        final UkehiClient client =
+            cluster.connect(cluster.context().endpoints(endpoints).messageTimeoutNs(SECONDS.toNanos(1)));
+        cluster.node(2).tellMembers(1, endpoints + "," + cluster.endpoint(3));
+        cluster.node(2).tellMembers(2, endpoints);
+        lead(3, OTHER);
+        cluster.await(client, ends, "the members", () -> 3 == client.core.members.count());
+        cluster.node(1).follow(-1, 6);
+        cluster.node(2).follow(-1, 6);
+        cluster.node(2).redirect();
+        cluster.await(client, ends, "the search", () -> cluster.node(3).connectCount > 2);
+        final String message = assertThrows(ClientTimeoutException.class,
+            () -> client.request(buffer, 0, 8, new ExpandableArrayBuffer())).getMessage();
+        assertTrue(message.contains("member 3: belongs to cluster ffff000000000002"), message);
+        assertEquals(0, cluster.node(3).openCount);
     }
 }

@@ -266,10 +266,8 @@ class UkehiClientTest extends FakeClusterTest
         assertEquals(Outcome.UNKNOWN, ends.of(id).outcome());
         assertEquals(ReplyCode.NULL_VAL, ends.of(id).code());
         cluster.node(2).reply(id, ReplyCode.COMMITTED, 1, 1, buffer, 0, 4);
-        cluster.await(
-            client, ends, "the late reply", () -> 1 == client.stats().late() + client.stats().foreign());
+        cluster.await(client, ends, "the late reply", () -> client.offer(buffer, 0, 4) > 0);
         assertEquals(Outcome.UNKNOWN, ends.of(id).outcome());
-        assertEquals(List.of(id), cluster.node(2).commands);
     }
 
     @Test

@@ -52,7 +52,7 @@ public final class EmbeddingExample implements StateMachine
         return switch (result.outcome())
         {
             case COMMITTED -> "reply " + new UnsafeBuffer(result.reply()).getLong(0, ORDER) + " at " + result.index();
-            case UNKNOWN -> "perhaps changed, perhaps not: look before you try again";
+            case UNKNOWN -> "perhaps changed, perhaps not: a linearizable query tells";
             default -> "not changed: " + result.outcome() + ", member " + node.leaderId() + " leads";
         };
     }

@@ -51,7 +51,7 @@ public interface ClientPort extends AutoCloseable
     int poll();
 
     /**
-     * Reports lost images, and renews the port if it has failed.
+     * Reports lost images, renews the port if it has failed, and closes outlets whose local address is gone.
      *
      * @param isSilent whether no member is heard. Only then does the port check itself.
      */

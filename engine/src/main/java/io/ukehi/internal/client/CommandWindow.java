@@ -33,6 +33,7 @@ public final class CommandWindow
     private long nextToSend = 1;
     /** The first command whose time of waiting has not begun. */
     private long nextToTime = 1;
+    private long nextToExpire = 1;
     private int unanswered;
 
     /**
@@ -56,6 +57,7 @@ public final class CommandWindow
         ring.startAt(1);
         nextToSend = 1;
         nextToTime = 1;
+        nextToExpire = 1;
         unanswered = 0;
     }
 
@@ -208,16 +210,26 @@ public final class CommandWindow
     }
 
     /**
-     * Whether the oldest command has waited for a time. It waits since the first call of this method after it was
-     * added, so that adding commands reads no clock.
+     * The next command that has waited for a time; each is returned once. A command waits since the first call of this
+     * method after it was added, so that adding commands reads no clock.
+     *
+     * @return its number, or 0 if there is none.
      */
-    public boolean isExpired(final long nowNs, final long timeoutNs)
+    public long pollExpired(final long nowNs, final long timeoutNs)
     {
         for (nextToTime = Math.max(nextToTime, ring.first()); nextToTime < ring.next(); nextToTime++)
         {
             sinceNs[slot(nextToTime)] = nowNs;
         }
-        return span() > 0 && nowNs - sinceNs[slot(ring.first())] >= timeoutNs;
+        nextToExpire = Math.max(nextToExpire, ring.first());
+        while (nextToExpire < ring.next() && nowNs - sinceNs[slot(nextToExpire)] >= timeoutNs)
+        {
+            if (!isAnswered[slot(nextToExpire++)])
+            {
+                return nextToExpire - 1;
+            }
+        }
+        return 0;
     }
 
     private int slot(final long sequence)

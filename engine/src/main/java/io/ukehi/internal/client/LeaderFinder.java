@@ -105,6 +105,12 @@ public final class LeaderFinder
         return term;
     }
 
+    /** The members belong to another cluster than before. */
+    public void forgetTerm()
+    {
+        term = 0;
+    }
+
     /** Starts a search, with the likely leader or {@link #NONE}. */
     public void search(final int likely, final long nowNs)
     {

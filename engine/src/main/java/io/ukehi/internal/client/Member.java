@@ -22,18 +22,26 @@ public final class Member implements AutoCloseable
 
     /** Whether it was ever sent a Connect. */
     public boolean wasAsked;
-    /** Its latest answer to a Connect; null before the first. */
+    /** Whether a Connect waits for its answer, which may come from another process than the last one. */
+    public boolean isConnecting;
+    /** Its latest answer to a Connect, and the image that brought it; null before the first. */
     public ConnectCode answer;
-    /** Whether it knows this client, and answers by {@link #image}. */
-    public boolean isOpen;
     public int image;
+    /** Id of the node that has answered at this address. It differs from {@link #id} if the address is wrong. */
+    public int answeredId;
+    /** Whether it knows this client, answers by {@link #image}, and is the member that the client takes it for. */
+    public boolean isOpen;
     /** Longest command that it accepts, in bytes. */
     public int maxCommandLength;
 
     /** Of its cluster, by its latest answer; 0 if it has none, or is too old to send one. */
     public long identity;
-    public boolean isAskedForIdentity;
     public boolean hasSentIdentity;
+    /** Whether and when it was last asked for its identity. */
+    public boolean isAskedForIdentity;
+    public long askedForIdentityNs;
+    /** Whether it has heard one of its own members from another cluster. */
+    public boolean knowsOtherCluster;
 
     /** As a follower: whether it was heard since the last KeepAlive. */
     public boolean isHeard;
@@ -50,7 +58,7 @@ public final class Member implements AutoCloseable
     /** Its address in the cluster's latest report on it; null before the first. */
     ClientEndpoint reported;
     /** Whether the client's settings or the cluster's latest list name it. */
-    boolean isExpected = true;
+    public boolean isExpected = true;
     /** On which it answers; null until that is known. */
     String responseChannel;
 
@@ -74,6 +82,15 @@ public final class Member implements AutoCloseable
         responseChannel = null;
         refusal = null;
         retryAtNs = nowNs;
+    }
+
+    /** The cluster has reported another address. What was heard at the old one says nothing about that. */
+    void moveTo(final ClientEndpoint newEndpoint, final long nowNs)
+    {
+        endpoint = newEndpoint;
+        identity = 0;
+        hasSentIdentity = false;
+        reopen(nowNs);
     }
 
     /** Continues to open the publication. */

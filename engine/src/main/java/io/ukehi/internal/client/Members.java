@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /**
  * The members that a client knows, from its configuration and from nodes. Each keeps its index. The client never
@@ -17,10 +18,15 @@ import java.util.function.Function;
  */
 public final class Members
 {
+    /** A request names its member in these lowest bits of its correlation id. */
+    private static final int INDEX_BITS = 16;
+
     private final int configuredCount;
     private final int streamGroup;
     private Member[] members = {};
     private long reportIndex = -1;
+    /** Of the cluster that has sent the latest report; 0 if it had none. */
+    private long reportIdentity;
 
     /** @param streamGroup as {@link ClientEndpoint#parse(String, int, List)}. */
     Members(final List<ClientEndpoint> configured, final int streamGroup, final long nowNs)
@@ -81,30 +87,104 @@ public final class Members
         return null;
     }
 
-    /** A node has sent the list of members. Ignores a list that is older than the known one, or that cannot be read. */
-    public void onReport(final long index, final String list, final long nowNs)
+    /** The address whose latest answer to a Connect came by an image, whoever has answered there; or null. */
+    public Member addressOf(final int image)
     {
+        for (final Member member : members)
+        {
+            if (null != member.answer && image == member.image)
+            {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The correlation id for a request with a number. It shows which address has answered. The node's id in the answer
+     * cannot show that, because another cluster at that address has the same ids as this one.
+     */
+    static long correlationId(final Member to, final long number)
+    {
+        return number << INDEX_BITS | to.index;
+    }
+
+    /** The member to which a request with a {@link #correlationId} was sent, or null. */
+    public Member askedBy(final long correlationId)
+    {
+        final int index = (int)(correlationId & (1 << INDEX_BITS) - 1);
+        return index < members.length ? members[index] : null;
+    }
+
+    /** The number in a {@link #correlationId}. */
+    public static long numberOf(final long correlationId)
+    {
+        return correlationId >> INDEX_BITS;
+    }
+
+    /** Whether the client's settings name a member. */
+    public boolean isConfigured(final Member member)
+    {
+        return member.index < configuredCount;
+    }
+
+    /**
+     * A node has sent the list of members. Ignores a list that is older than the known one, or that cannot be read.
+     *
+     * @param identity of the node's cluster. The indexes of two clusters cannot be compared.
+     */
+    public void onReport(final long identity, final long index, final String list, final long nowNs)
+    {
+        if (0 != identity && 0 != reportIdentity && identity != reportIdentity)
+        {
+            forgetReport();
+        }
         final List<ClientEndpoint> endpoints = ClientEndpoint.parse(list, streamGroup, new ArrayList<>());
         if (index < reportIndex || endpoints.isEmpty())
         {
             return;
         }
         reportIndex = index;
+        reportIdentity = 0 == identity ? reportIdentity : identity;
         for (final Member member : members)
         {
-            member.isExpected = member.index < configuredCount;
+            member.isExpected = isConfigured(member);
         }
         for (final ClientEndpoint endpoint : endpoints)
         {
             final Member known = withId(endpoint.memberId());
             final Member member = null == known ? add(endpoint, nowNs) : known;
-            if (null != member.reported && !member.reported.equals(endpoint))
+            final boolean hasMoved = null == member.reported ?
+                !isConfigured(member) && !member.endpoint.equals(endpoint) : !member.reported.equals(endpoint);
+            if (hasMoved)
             {
-                member.endpoint = endpoint;
-                member.reopen(nowNs);
+                member.moveTo(endpoint, nowNs);
             }
             member.reported = endpoint;
             member.isExpected = true;
+        }
+    }
+
+    /** Forgets the latest report if the configured members have turned out to belong to another cluster. */
+    public void forgetStrayReport()
+    {
+        final long[] identities = Arrays.stream(members, 0, configuredCount)
+            .mapToLong(member -> member.identity).filter(identity -> 0 != identity).toArray();
+        if (0 != reportIdentity && identities.length > 0 && LongStream.of(identities).noneMatch(
+            identity -> identity == reportIdentity))
+        {
+            forgetReport();
+        }
+    }
+
+    private void forgetReport()
+    {
+        reportIndex = -1;
+        reportIdentity = 0;
+        for (final Member member : members)
+        {
+            member.reported = null;
+            member.isExpected = isConfigured(member);
         }
     }
 
@@ -115,7 +195,7 @@ public final class Members
         final StringJoiner unknown = new StringJoiner(", ", "; not known yet: ", "").setEmptyValue("");
         for (final Member member : members)
         {
-            // A removed member may belong to another cluster by now, which does no harm.
+            // A removed member may belong to another cluster by now. The client only has to stay away from it.
             if (member.isExpected)
             {
                 final StringJoiner endpoints = 0 == member.identity ? unknown :

@@ -51,6 +51,7 @@ public final class RequestPublisher
     private final CloseEncoder close = new CloseEncoder();
     private final MessageSeal seal = new MessageSeal();
     private long lastStatusId;
+    private int endpointCount;
 
     RequestPublisher(final ClientTransport transport, final long clusterId, final int groupId)
     {
@@ -123,8 +124,14 @@ public final class RequestPublisher
         return send(to, admin.limit()) > 0;
     }
 
-    /** @param endpointCount members in the client's settings; 0 to send no number. */
-    public boolean connect(final Member to, final long correlationId, final int endpointCount)
+    /** Sets how many members the client's settings name. With 0, at first, a Connect tells no number. */
+    public void endpointCount(final int count)
+    {
+        endpointCount = count;
+    }
+
+    /** @param number that {@link Members#numberOf} finds in the answer. */
+    public boolean connect(final Member to, final long number)
     {
         final String channel = transport.responseChannel(to);
         if (null == channel)
@@ -132,8 +139,9 @@ public final class RequestPublisher
             return false;
         }
         to.wasAsked = true;
+        to.isConnecting = true;
         connect.wrapAndApplyHeader(buffer, 0, header)
-            .correlationId(correlationId)
+            .correlationId(Members.correlationId(to, number))
             .responseStreamId(transport.port.responseStreamId())
             .endpointCount(endpointCount)
             .responseChannel(channel);
@@ -148,13 +156,13 @@ public final class RequestPublisher
             return false;
         }
         statusRequest.wrapAndApplyHeader(buffer, 0, header)
-            .correlationId(++lastStatusId)
+            .correlationId(Members.correlationId(to, ++lastStatusId))
             .responseStreamId(transport.port.responseStreamId())
             .responseChannel(channel);
         return send(to, statusRequest.limit()) > 0;
     }
 
-    /** Correlation id of the latest request for a status. */
+    /** Number of the latest request for a status. */
     public long lastStatusId()
     {
         return lastStatusId;

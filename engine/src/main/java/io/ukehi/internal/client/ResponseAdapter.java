@@ -124,7 +124,7 @@ public final class ResponseAdapter
             {
                 handler.onHeard(image);
                 handler.onQueryReply(
-                    queryReply.wrap(buffer, blockOffset, blockLength, version), buffer, rest, end - rest);
+                    queryReply.wrap(buffer, blockOffset, blockLength, version), image, buffer, rest, end - rest);
             }
             case StreamDataDecoder.TEMPLATE_ID -> handler.onStreamData(
                 streamData.wrap(buffer, blockOffset, blockLength, version), image, buffer, rest, end - rest);
@@ -139,7 +139,7 @@ public final class ResponseAdapter
             {
                 if (isText(buffer, rest, end))
                 {
-                    handler.onMembers(members.wrap(buffer, blockOffset, blockLength, version));
+                    handler.onMembers(members.wrap(buffer, blockOffset, blockLength, version), image);
                 }
             }
             case ConnectReplyDecoder.TEMPLATE_ID ->

@@ -54,7 +54,7 @@ public interface ResponseHandler
 
     /** A query has ended; the state machine's answer lies in {@code buffer}. */
     default void onQueryReply(
-        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
+        final QueryReplyDecoder reply, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
     }
 
@@ -62,7 +62,7 @@ public interface ResponseHandler
     {
     }
 
-    default void onMembers(final MembersDecoder members)
+    default void onMembers(final MembersDecoder members, final int image)
     {
     }
 

@@ -239,7 +239,7 @@ public final class PushSource implements StreamSource
     /** Without messages, progress goes only with the answer to a request. */
     private boolean isProgressDue(final StreamSubscription subscription, final Wanted wanted)
     {
-        return subscription.isJustAsked && replica.appliedIndex() >= wanted.sentProgress &&
+        return subscription.isAnswerDue() && replica.appliedIndex() >= wanted.sentProgress &&
             subscription.room() >= PushRecordEncoder.BLOCK_LENGTH;
     }
 

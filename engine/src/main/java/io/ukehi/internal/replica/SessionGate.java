@@ -90,7 +90,7 @@ public final class SessionGate
      * Opens a session for a client, which may repeat the request.
      *
      * @return {@link #DONE} if the client already has a session, for which the listener was called; the index of the
-     *         entry that will open one; {@link Refusal#SESSION_LIMIT}; or as {@link Replica#propose}.
+     *         entry that will open or renew one; {@link Refusal#SESSION_LIMIT}; or as {@link Replica#propose}.
      */
     public long open(final long clientId)
     {
@@ -117,17 +117,18 @@ public final class SessionGate
             return refusal;
         }
         final SessionState existing = sessions.ofClient(clientId);
-        if (null != existing)
+        if (null != existing && (existing.isClosed() || sessions.silenceNs(existing) <= existing.timeoutNs() / 2))
         {
             listener.onSessionOpened(clientId, existing);
             return DONE;
         }
+        // A session that has long been silent could expire with the client's next command. An entry renews or ends it.
         if (opensTerm != raft.term())
         {
             opensTerm = raft.term();
             opensUnderWay = 0;
         }
-        if (sessions.count() + opensUnderWay >= limits.sessionLimit() || !hasMemoryForSession())
+        if (null == existing && (sessions.count() + opensUnderWay >= limits.sessionLimit() || !hasMemoryForSession()))
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
             return Refusal.SESSION_LIMIT.code;
@@ -143,6 +144,12 @@ public final class SessionGate
         final long index = raft.propose(
             null == identity ? EntryType.SESSION_OPEN : EntryType.NAMED_SESSION_OPEN, entry, 0, length);
         opensUnderWay += index > 0 ? 1 : 0;
+        if (null != existing && Refusal.STORAGE_FULL.is(index))
+        {
+            // The client can still read, and no session expires while the log takes no entries.
+            listener.onSessionOpened(clientId, existing);
+            return DONE;
+        }
         return index;
     }
 

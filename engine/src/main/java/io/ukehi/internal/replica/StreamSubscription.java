@@ -26,6 +26,7 @@ final class StreamSubscription
     /** What the source keeps with the subscription. */
     Object state;
     long sentBytes;
+
     /** Whether the client has sent a request since the last cycle. */
     boolean isJustAsked;
     /** Whether there is something to send that had to wait in this cycle, though the client has granted credit. */
@@ -72,6 +73,12 @@ final class StreamSubscription
         credit = Math.max(credit, bytes);
         isAnswerDue = true;
         isJustAsked = true;
+    }
+
+    /** Whether the client has asked, and the connection has had no room for an answer since. */
+    boolean isAnswerDue()
+    {
+        return isAnswerDue;
     }
 
     /** How long the client has sent no request. */

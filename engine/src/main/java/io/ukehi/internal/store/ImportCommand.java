@@ -123,7 +123,7 @@ public final class ImportCommand extends ClusterCommand
         {
             // A later entry of a key must not overtake an earlier one.
             long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
-            while (UkehiClient.BACK_PRESSURED == result)
+            while (UkehiClient.BACK_PRESSURED == result && client.outstandingCount() > 0)
             {
                 poll(client, sent, answered, others);
                 result = offer(client, entry);

@@ -80,6 +80,12 @@ final class ClientConnection
         due |= DUE_MEMBERS;
     }
 
+    /** Only a ConnectReply has the length. A client takes no leader from a repeated one, so a Redirect follows. */
+    void onCommandLength()
+    {
+        due |= DUE_CONNECT_REPLY | DUE_REDIRECT;
+    }
+
     void onLeader()
     {
         // The pending answer to a Connect contains the same.

@@ -137,6 +137,16 @@ final class ClientConnections implements AutoCloseable
         }
     }
 
+    /** The longest command has changed; tells connected clients. */
+    void onCommandLength()
+    {
+        for (int i = 0; i < all.size(); i++)
+        {
+            all.get(i).onCommandLength();
+            markBusy(all.get(i));
+        }
+    }
+
     /**
      * Whether a client is connected, or there is a place for it: a free one, or that of a client that was half-open for
      * too long.

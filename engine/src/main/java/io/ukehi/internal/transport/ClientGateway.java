@@ -339,11 +339,18 @@ public final class ClientGateway implements AutoCloseable
         encoder.foreignMembers = count;
     }
 
-    /** Sets the longest accepted command in bytes, at most that of {@link ClientGatewayConfig}. */
+    /**
+     * Sets the longest accepted command in bytes, at most that of {@link ClientGatewayConfig}. Tells every client if it
+     * has changed; cheap if it has not.
+     */
     public void maxCommandLength(final int length)
     {
-        maxCommandLength = length;
-        encoder.maxCommandLength = length;
+        if (length != maxCommandLength)
+        {
+            maxCommandLength = length;
+            encoder.maxCommandLength = length;
+            connections.onCommandLength();
+        }
     }
 
     /** Whether something waits until a client can take it. */

@@ -64,13 +64,13 @@ class AeronClientPortTest implements ResponseHandler
             ClientTransport transport = new ClientTransport(ContextAccess.linkSettings.apply(ctx),
                 ctx.clusterId(), ctx.groupId(), new LinkCounts(), this, System.nanoTime()))
         {
-            transport.members.onReport(1, "2=[::1]:" + ports[1], System.nanoTime());
+            transport.members.onReport(0, 1, "2=[::1]:" + ports[1], System.nanoTime());
 
             await(() ->
             {
                 transport.port.poll();
                 transport.doWork(false, System.nanoTime());
-                transport.requests.connect(transport.members.withId(2), 1, 0);
+                transport.requests.connect(transport.members.withId(2), 1);
                 return 0 != answeringId;
             });
             assertEquals(node.context().memberId(), answeringId);

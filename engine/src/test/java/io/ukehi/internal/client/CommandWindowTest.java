@@ -90,21 +90,19 @@ class CommandWindowTest
     }
 
     @Test
-    void shouldExpireWhenTheOldestHasWaitedForTheTimeoutAndNotBefore()
+    void shouldExpireEachOnceWhenItHasWaitedForTheTimeoutAndNotBefore()
     {
         final CommandWindow window = new CommandWindow(4, 1_000_000);
-        assertFalse(window.isExpired(Long.MAX_VALUE, 10));
+        assertEquals(0, window.pollExpired(Long.MAX_VALUE, 10));
         // The clock may be anywhere, and wrap.
         add(window, 1);
-        assertFalse(window.isExpired(Long.MAX_VALUE - 4, 10));
+        assertEquals(0, window.pollExpired(Long.MAX_VALUE - 4, 10));
         add(window, 1);
-        assertFalse(window.isExpired(Long.MIN_VALUE + 4, 10));
-        assertTrue(window.isExpired(Long.MIN_VALUE + 5, 10));
-        window.remove(1);
-        assertFalse(window.isExpired(Long.MIN_VALUE + 13, 10));
-        assertTrue(window.isExpired(Long.MIN_VALUE + 14, 10));
-        window.remove(2);
-        assertFalse(window.isExpired(Long.MIN_VALUE + 14, 10));
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 4, 10));
+        assertEquals(1, window.pollExpired(Long.MIN_VALUE + 5, 10));
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 13, 10));
+        assertEquals(2, window.pollExpired(Long.MIN_VALUE + 14, 10));
+        assertEquals(0, window.pollExpired(Long.MIN_VALUE + 14, 10));
     }
 
     /** Beside a map, which cannot be wrong. */

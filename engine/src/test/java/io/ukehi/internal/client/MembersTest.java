@@ -13,7 +13,7 @@ class MembersTest
     /** The endpoints after a report. */
     private String after(final long index, final String list)
     {
-        members.onReport(index, list, 0);
+        members.onReport(1, index, list, 0);
         return Arrays.stream(members.all()).map(member -> member.endpoint).toList().toString();
     }
 

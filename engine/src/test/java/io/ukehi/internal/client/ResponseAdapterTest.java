@@ -222,14 +222,14 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Override
-    public void onMembers(final MembersDecoder members)
+    public void onMembers(final MembersDecoder members, final int image)
     {
         others++;
     }
 
     @Override
     public void onQueryReply(
-        final QueryReplyDecoder reply, final DirectBuffer buffer, final int offset, final int length)
+        final QueryReplyDecoder reply, final int image, final DirectBuffer buffer, final int offset, final int length)
     {
         others++;
     }

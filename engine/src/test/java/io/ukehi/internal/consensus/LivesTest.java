@@ -234,6 +234,19 @@ class LivesTest
     }
 
     @Test
+    void shouldCountAMemberOfAnotherClusterUntilItIsOfThisOneAgain()
+    {
+        memory.identity(11);
+        start();
+        final Introduction foreign = solo.introductionOf(3, 1);
+        foreign.identity = 13;
+        solo.raft.onIntroduction(3, foreign);
+        assertEquals(1, solo.raft.foreignMemberCount());
+        introduce(3, 2);
+        assertEquals(0, solo.raft.foreignMemberCount());
+    }
+
+    @Test
     void shouldTellWhoseClockDiffersAndGoOnHearingIt()
     {
         start();
