@@ -1,11 +1,9 @@
 package io.ukehi.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 
-import io.ukehi.internal.client.PushSubscriptions;
-import io.ukehi.push.Position;
-
-/** Lets the simulator open a watch without a network. */
+/** What the simulator must know of the store to check its watches. */
 public final class Watches
 {
     public static final long TOPIC = KvChanges.TOPIC;
@@ -15,9 +13,9 @@ public final class Watches
     {
     }
 
-    public static KvWatch ofPrefix(
-        final PushSubscriptions client, final String prefix, final Position from, final KvWatchListener listener)
+    /** Writes the query for the time at which a key expires; returns its length. */
+    public static int encodeExpiry(final MutableDirectBuffer buffer, final DirectBuffer key)
     {
-        return new KvWatch(client::toTopic, prefix.getBytes(UTF_8), true, from, listener);
+        return KvCodec.encodeKeyCommand(buffer, 0, KvCodec.OP_EXPIRY, key, 0, key.capacity());
     }
 }

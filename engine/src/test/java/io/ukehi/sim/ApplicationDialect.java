@@ -64,7 +64,7 @@ final class ApplicationDialect implements Dialect
     }
 
     @Override
-    public long read(final SimNode node, final DirectBuffer reply, final int offset, final int length)
+    public long read(final int nodeId, final DirectBuffer reply, final int offset, final int length)
     {
         long digest = length;
         for (int i = 0; i < length; i++)

@@ -23,7 +23,7 @@ interface Dialect
     int encodeQuery(int read, int key, MutableDirectBuffer buffer);
 
     /** Reads a reply as the number {@code status | value << 8}, which clients compare. */
-    long read(SimNode node, DirectBuffer reply, int offset, int length);
+    long read(int nodeId, DirectBuffer reply, int offset, int length);
 
     /** Whether clients' histories are those of a key-value store. */
     boolean isKeyValue();

@@ -23,6 +23,8 @@ final class ElapsedTime
     /** When the entries were stamped that any leader has appended, by their digests. */
     private final Long2LongHashMap stampedNs = new Long2LongHashMap(MISSING);
 
+    private long leapedNs = -1;
+
     ElapsedTime(final int driftPerMillion)
     {
         this.driftPerMillion = driftPerMillion;
@@ -46,6 +48,10 @@ final class ElapsedTime
         final long worldNs)
     {
         final long beforeNs = stampedNs.get(beforeDigest);
+        if (MISSING != beforeNs && isNew && stepNs > worldNs - beforeNs + SimSettings.MS)
+        {
+            leapedNs = worldNs;
+        }
         if (MISSING != beforeNs && !isNew)
         {
             final long elapsedNs = worldNs - beforeNs;
@@ -54,5 +60,11 @@ final class ElapsedTime
                 "replicated time does not run ahead of elapsed time", node, stepNs - elapsedNs);
         }
         stampedNs.put(digest, worldNs);
+    }
+
+    /** When a leader's wall clock last made cluster time leap ahead; negative if none has. */
+    long leapedNs()
+    {
+        return leapedNs;
     }
 }

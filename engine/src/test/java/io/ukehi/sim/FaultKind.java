@@ -125,8 +125,42 @@ public enum FaultKind
     TAP_RESTART,
     /** A subscriber of the log wants commands that a snapshot has replaced. */
     TAP_BEHIND,
-    /** A client's request is lost. */
+    /** A connection between a client and a member refuses a message. */
+    CONNECTION_FULL,
+    /** Such a connection breaks, and loses the messages in it. */
+    CONNECTION_BROKEN,
+    /** A client cannot reach some members, or any, for a while. */
+    CLIENT_CUT_OFF,
+    /** A client's machine gets another address. */
+    CLIENT_MOVED,
+    /** A client's media driver is replaced. */
+    DRIVER_LOST,
+    /** A user does not poll its client, at times for longer than the session lives. */
+    CLIENT_RESTS,
+    /** A client speaks a released version of the protocol. */
+    RELEASED_CLIENT,
+    /** A call that waits is interrupted. */
+    INTERRUPT,
+    /** A user is told that the outcome of a command is unknown. */
+    UNKNOWN_OUTCOME,
+    /** A listener makes a call that would poll or wait. */
+    CALL_IN_LISTENER,
+    /** A listener throws. */
+    LISTENER_THROWS,
+    /** The state machine throws at a query. */
+    QUERY_THROWS,
+    /** A listener closes its client. */
+    LISTENER_CLOSES,
+    /** A user trusts a lock that another one wants. */
+    LOCK_HELD,
+    /** The state machine closes a session. */
+    SHUT_OUT,
+    /** Another cluster takes the address of a member that was removed. */
+    ADDRESS_REUSED,
+    /** A new client reaches an old site that is near, and the cluster that is far. */
+    OLD_SITE_ALIVE,
+    /** The request of a program that embeds a node is lost. */
     LOST_REQUEST,
-    /** A client's answer is lost. */
+    /** The answer to such a program is lost. */
     LOST_ANSWER
 }

@@ -5,7 +5,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.ukehi.check.History;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
+import io.ukehi.kv.KvStatus;
 import io.ukehi.statemachine.StateMachine;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,32 +19,31 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class KvDialect implements Dialect
 {
     private final int maxValueLength;
-    private final long longestTimerNs;
-    private final Subscribers subscribers;
+    private final World world;
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[1]);
     private final UnsafeBuffer value = new UnsafeBuffer(new byte[1024]);
     private final UnsafeBuffer expected = new UnsafeBuffer(new byte[1024]);
     private final KvReplyDecoder decoder = new KvReplyDecoder();
 
-    KvDialect(final int maxValueLength, final long longestTimerNs, final Subscribers subscribers)
+    KvDialect(final World world)
     {
-        this.subscribers = subscribers;
-        this.longestTimerNs = longestTimerNs;
-        this.maxValueLength = maxValueLength;
+        this.world = world;
+        this.maxValueLength = world.settings().maxValueLength;
     }
 
     @Override
     public StateMachine newStateMachine()
     {
-        return new TimedMachine(
-            new PushingMachine(new StoreUser(subscribers, longestTimerNs), subscribers), longestTimerNs);
+        final StateMachine store = new CheckedStore(world);
+        final long longestTimerNs = 4 * world.settings().electionMaxNs;
+        return new Doorman(new TimedMachine(new PushingMachine(store, world.subscribers()), longestTimerNs), world);
     }
 
     /** A CAS with two of the longest values. */
     @Override
     public int maxCommandLength()
     {
-        return Math.max(256, KvCodec.casLength(1, maxValueLength, maxValueLength));
+        return Math.max(WatchedTransaction.MAX_LENGTH, KvCodec.casLength(1, maxValueLength, maxValueLength));
     }
 
     @Override
@@ -61,6 +62,29 @@ final class KvDialect implements Dialect
                     buffer, offset, key, 0, 1, expected, 0, putValue(expected, history.expected(op)),
                     value, 0, valueLength);
         };
+    }
+
+    static byte[] key(final int number)
+    {
+        return new byte[]{(byte)('a' + number)};
+    }
+
+    /** The bytes of the value with a number. */
+    byte[] value(final long id)
+    {
+        return Calls.bytes(value, 0, putValue(value, id));
+    }
+
+    /** As {@link #read}, for what {@code KvClient.get} has returned. */
+    long answerOf(final byte[] found)
+    {
+        if (null == found)
+        {
+            return KvStatus.NOT_FOUND;
+        }
+        final long id = new UnsafeBuffer(found).getLong(0, LITTLE_ENDIAN);
+        Violation.check(Arrays.equals(value(id), found), "a value is as it was written", 0, id);
+        return KvStatus.OK | id << 8;
     }
 
     private int putValue(final UnsafeBuffer buffer, final long id)
@@ -90,9 +114,9 @@ final class KvDialect implements Dialect
     }
 
     @Override
-    public long read(final SimNode node, final DirectBuffer reply, final int offset, final int length)
+    public long read(final int nodeId, final DirectBuffer reply, final int offset, final int length)
     {
-        Violation.check(decoder.wrap(reply, offset, length), "a reply that can be read", node.id(), length);
+        Violation.check(decoder.wrap(reply, offset, length), "a reply that can be read", nodeId, length);
         if (0 == decoder.valueLength())
         {
             return decoder.status();
@@ -100,7 +124,7 @@ final class KvDialect implements Dialect
         final long result = reply.getLong(decoder.valueOffset(), LITTLE_ENDIAN);
         Violation.check(decoder.valueLength() == valueLength(result) && (decoder.valueLength() == 8 ||
             reply.getByte(decoder.valueOffset() + decoder.valueLength() - 1) == (byte)result),
-            "a value is as it was written", node.id(), result);
+            "a value is as it was written", nodeId, result);
         return decoder.status() | result << 8;
     }
 

@@ -8,6 +8,9 @@ final class LastChecks
     private static final int CHECK_STEPS = 200_000;
     private static final int LONG_COMMANDS = 3;
 
+    /** A user may rest several times, wait for a timeout, and wait for the sessions of others to expire. */
+    private static final long USERS_PATIENCE_NS = 120_000 * SimSettings.MS;
+
     private final World world;
     private final SimSettings settings;
     private final SimRandom random;
@@ -52,16 +55,19 @@ final class LastChecks
             10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
         final int elections = settings.isChanging ? 120 : 60;
         final long patienceNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
-            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs;
+            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_PATIENCE_NS;
         final long deadlineNs = world.timeNs() + patienceNs;
-        while (!world.workload().isQuiet() || !world.sessions().isQuiet() || !world.readers().isQuiet() ||
-            !isConverged() || !isTicking() && !world.readers().taps().hasAll())
+        while (!world.workload().isQuiet() || !world.readers().isQuiet() || !world.users().isQuiet() || !isConverged())
         {
             if (world.timeNs() > deadlineNs)
             {
                 throw new Violation("liveness: without faults the cluster comes to rest");
             }
             world.step();
+        }
+        if (settings.hasTermsForSessions())
+        {
+            checkUsers(patienceNs);
         }
         final boolean isPunctual = settings.isPunctual() && !isTicking();
         if (isPunctual)
@@ -93,7 +99,21 @@ final class LastChecks
         {
             world.step();
         }
-        world.subscribers().readLast(world.leader());
+    }
+
+    /** Each user makes its last calls, and gets the rest of its messages. Then the cluster comes to rest again. */
+    private void checkUsers(final long patienceNs)
+    {
+        world.users().finish();
+        final long deadlineNs = world.timeNs() + 2 * patienceNs;
+        while (!world.users().areDone() || !isConverged())
+        {
+            if (world.timeNs() > deadlineNs)
+            {
+                throw new Violation("liveness: without faults every user gets its replies and messages");
+            }
+            world.step();
+        }
     }
 
     /** Whether an application has timers. They may be due in a year or set each other, so it never comes to rest. */
@@ -142,7 +162,7 @@ final class LastChecks
             {
                 return false;
             }
-        }
+    }
         return true;
     }
 

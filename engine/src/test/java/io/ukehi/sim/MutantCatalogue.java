@@ -34,6 +34,7 @@ final class MutantCatalogue
         witnesses();
         MUTANTS.addAll(PushMutants.all());
         MUTANTS.addAll(TapMutants.all());
+        MUTANTS.addAll(ClientMutants.all());
         MUTANTS.addAll(DamageMutants.all());
     }
 

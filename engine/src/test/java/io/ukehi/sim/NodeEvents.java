@@ -11,6 +11,7 @@ final class NodeEvents
     private final SimRandom random;
     /** Messages that were sent before this place in the order of events never arrive. */
     private long lostBefore;
+    private SimNode acting;
 
     NodeEvents(final World world, final SimRandom random)
     {
@@ -47,6 +48,7 @@ final class NodeEvents
         }
         try
         {
+            acting = node;
             act(node, event);
             world.invariants().afterStep(node);
             world.members().check(node);
@@ -68,6 +70,12 @@ final class NodeEvents
         {
             world.processes().end(node, null, node.disk().isPowerCut());
         }
+    }
+
+    /** The node whose event is being handled. */
+    SimNode acting()
+    {
+        return acting;
     }
 
     /** All messages that are under way are lost. */
@@ -107,21 +115,10 @@ final class NodeEvents
                 world.readers().onRead(node, (int)event.a);
                 wantCycle(node, settings.cycleDelayNs);
             }
-            case TAP_REQUEST ->
-            {
-                world.readers().taps().onRequest(node, event);
-                wantCycle(node, settings.cycleDelayNs);
-            }
-            case SESSION_REQUEST ->
-            {
-                world.sessions().onRequest(node, event);
-                wantCycle(node, settings.cycleDelayNs);
-            }
             case CYCLE ->
             {
                 node.cycleDueNs = Long.MAX_VALUE;
-                final int workCount = node.cycle() + world.readers().taps().onCycle(node);
-                world.subscribers().onCycle(node);
+                final int workCount = node.cycle();
                 world.latecomers().onCycle(node);
                 world.addToDigest(node.raft().term() * 31 + node.raft().commitIndex());
                 final boolean isFlushDue = node.log().durableIndex() < node.log().lastIndex();

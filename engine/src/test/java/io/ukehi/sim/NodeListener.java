@@ -3,20 +3,24 @@ package io.ukehi.sim;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
-import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.service.ClientReplies;
 import io.ukehi.internal.statemachine.EntryHeader;
-import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
 
-/** Passes on what a node would tell its clients, and checks that correct nodes complain of nothing. */
-final class NodeListener implements ReplicaListener
+/**
+ * Passes on what a node tells its clients and the program that embeds it, and checks that correct nodes complain of
+ * nothing.
+ */
+final class NodeListener extends ClientReplies
 {
     private final World world;
     private final SimNode node;
 
     NodeListener(final World world, final SimNode node)
     {
+        super(() -> node.gateway().gateway);
         this.world = world;
         this.node = node;
     }
@@ -27,12 +31,18 @@ final class NodeListener implements ReplicaListener
         Violation.check(Role.PRE_CANDIDATE != role || node.hasListenedInVain(),
             "a node stands when it has listened in vain for a timeout, however long it stood still", node.id(), term);
         world.onRoleChange(node, role, term, leaderId);
+        super.onRoleChange(role, term, leaderId);
     }
 
     @Override
     public void onConfiguration(final Configuration configuration, final long index)
     {
         world.members().onInForce(node, configuration, index);
+        node.gateway().onConfiguration(configuration, index);
+        if (node.isLeader())
+        {
+            world.users().onMembers(configuration);
+        }
     }
 
     @Override
@@ -58,11 +68,6 @@ final class NodeListener implements ReplicaListener
     }
 
     @Override
-    public void onRecovered()
-    {
-    }
-
-    @Override
     public void onCommitted(
         final EntryHeader header,
         final DirectBuffer reply,
@@ -71,22 +76,18 @@ final class NodeListener implements ReplicaListener
         final boolean isProposedHere)
     {
         world.longCommands().onApplied(node, header.index());
-        final boolean isAnswered = isProposedHere || Role.LEADER == node.raft().role();
-        final int op = header.sessionId() < 0 ?
-            (int)header.correlationId() : world.sessions().opOf(node, header);
-        world.workload().onCommitted(node, header, op, reply, offset, length);
-        if (!isAnswered)
+        if (header.sessionId() > 0)
         {
+            final Call call = world.calls().onApplied(node, header, Calls.bytes(reply, offset, length));
+            world.workload().onCommitted(node, header, call.op, reply, offset, length);
+            super.onCommitted(header, reply, offset, length, isProposedHere);
             return;
         }
-        if (header.sessionId() < 0)
+        final int op = (int)header.correlationId();
+        world.workload().onCommitted(node, header, op, reply, offset, length);
+        if (isProposedHere || Role.LEADER == node.raft().role())
         {
             world.workload().answer(node, op, reply, offset, length);
-        }
-        else
-        {
-            world.sessions().answer(
-                node, header.sessionId(), header.correlationId(), header.index(), reply, offset, length);
         }
     }
 
@@ -110,50 +111,28 @@ final class NodeListener implements ReplicaListener
         final int offset,
         final int length)
     {
-        world.readers().onEnded(node, (int)correlationId, code, index, reply, offset, length);
+        if (0 == sessionId)
+        {
+            world.readers().onEnded(node, (int)correlationId, code, index, reply, offset, length);
+        }
+        else
+        {
+            super.onQuery(sessionId, correlationId, code, index, reply, offset, length);
+        }
     }
 
     @Override
-    public void onAbandoned(final long sessionId, final long correlationId)
+    public void onQueryFailed(final QueryFailedException failure)
     {
-        // The client finds out by waiting in vain.
+        if (!(failure.getCause() instanceof User.Planned))
+        {
+            throw world.fail(new Violation(failure.toString(), failure));
+        }
     }
 
     @Override
     public void onMalformed(final long index, final long term, final int payloadLength)
     {
         throw new Violation("a command without a sender: node " + node.id() + ", at " + index);
-    }
-
-    @Override
-    public void onSessionOpened(final long clientId, final SessionState session)
-    {
-        world.sessions().onOpened(node, clientId, session);
-    }
-
-    @Override
-    public void onSessionClosed(final SessionState session, final boolean isExpired)
-    {
-        world.sessions().onClosed(node, session);
-    }
-
-    @Override
-    public void onRepeated(final SessionState session, final long sequence)
-    {
-        world.sessions().answer(
-            node, session.id(), sequence, session.replyIndex(sequence), session.replyBuffer(),
-            session.replyOffset(sequence), session.replyLength(sequence));
-    }
-
-    @Override
-    public void onNotTaken(final SessionState session, final long sequence)
-    {
-        // The client sends it again when it has waited in vain.
-    }
-
-    @Override
-    public void onUnknownSession(final long sessionId, final long sequence)
-    {
-        // The client has been told, or asks again.
     }
 }

@@ -8,9 +8,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Clients that read without log entries, with all kinds of consistency or by lease alone. Each has one read under way.
- * An answer is checked twice: the index of the answering state against what was committed when the read began, and,
- * except for stale reads, the value in the history of all clients.
+ * Programs that embed a node and read there, with all kinds of consistency or by lease alone. Each has one read under
+ * way. An answer is checked twice: the index of the answering state against what was committed when the read began,
+ * and, except for stale reads, the value in the history of all clients.
  */
 final class Readers
 {
@@ -22,7 +22,6 @@ final class Readers
     private final SimSettings settings;
     private final SimRandom random;
     private final History history;
-    private final Taps taps;
     private final int count;
     private final int[] current;
     private final int[] target;
@@ -50,7 +49,6 @@ final class Readers
         this.settings = world.settings();
         this.random = random;
         this.history = world.workload().history();
-        this.taps = new Taps(world, new SimRandom(SimRandom.mix(world.seed() ^ 1)));
         this.count = world.dialect().hasQueries() ? settings.readers : 0;
         this.current = new int[count];
         this.target = new int[count];
@@ -205,7 +203,7 @@ final class Readers
             node.id(), index);
         Violation.check(index <= node.raft().commitIndex(),
             "a read sees only what is committed", node.id(), index);
-        final long answer = world.dialect().read(node, reply, offset, length);
+        final long answer = world.dialect().read(node.id(), reply, offset, length);
         tell(node, read, code, (int)(answer & 0xFF), answer >> 8, index);
     }
 
@@ -259,12 +257,6 @@ final class Readers
         target[reader] = isMoving && (event.from <= 0 || random.nextBoolean()) ?
             1 + random.nextInt(settings.size) : Math.max(1, event.from);
         wake(reader, 1 + (isAnswered ? 0 : settings.heartbeatNs / 4) + random.nextLong(settings.thinkNs + 1));
-    }
-
-    /** Who reads the log itself. */
-    Taps taps()
-    {
-        return taps;
     }
 
     /** No more reads; those under way come to their ends. */

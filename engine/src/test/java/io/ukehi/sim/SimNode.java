@@ -16,7 +16,6 @@ import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
-import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -34,9 +33,10 @@ import org.agrona.DirectBuffer;
 final class SimNode implements RaftInvariants.Replica
 {
     private static final int READ_QUEUE_LENGTH = 8 * 1024;
-    private static final long CLUSTER_ID = 0x756B656869L;
-    private static final int GROUP_ID = 1;
+    private static final long CLUSTER_ID = SimGateway.CLUSTER_ID;
+    private static final int GROUP_ID = SimGateway.GROUP_ID;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
+    private static final int SHORT_LIMIT_PART = 3;
 
     private final World world;
     private final SimSettings settings;
@@ -55,6 +55,7 @@ final class SimNode implements RaftInvariants.Replica
     private SnapshotStore snapshots;
     private Replica replica;
     private PeerAdapter adapter;
+    private SimGateway gateway;
     private RecoveryReport recovery;
     private boolean isUp;
     private long bootId = 1;
@@ -124,6 +125,8 @@ final class SimNode implements RaftInvariants.Replica
         rules.checkRecovered(recovery.commitIndex());
         final RaftConfig config = settings.raftConfig(id, directory.logId(), random);
         config.initialCommitIndex = Math.max(snapshotIndex, recovery.commitIndex());
+        config.maxCommandLength = world.dialect().maxCommandLength() /
+            (settings.hasShortLimits && world.dialect().isKeyValue() && 0 == random.nextInt(4) ? SHORT_LIMIT_PART : 1);
         rules.begin();
         if (snapshotIndex > 0)
         {
@@ -132,12 +135,16 @@ final class SimNode implements RaftInvariants.Replica
         lastSend.forget();
         ownTime.begin();
         listened.begin(clock.nanoTime());
+        final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
+        gateway = new SimGateway(world, id, new Station(channel, null, id, this::wakeForClient), random);
+        final NodeListener listener = new NodeListener(world, this);
         replica = new Replica(
             config, log, hardState, doubt, sender, world.programs().start(id, random),
             new ReplicaLimits(
                 settings.applyLimit, settings.pendingLimit, SimApplication.MAX_LENGTH, settings.maxTokenSequence,
                 settings.sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength),
-            new NodeListener(world, this));
+            listener);
+        listener.wire(replica);
         if (null != snapshots)
         {
             replica.snapshots(snapshots, settings.snapshotsOf(id));
@@ -149,17 +156,34 @@ final class SimNode implements RaftInvariants.Replica
             .introductions(replica.raft()::onIntroduction);
         isUp = true;
         pausedUntilNs = 0;
+        gateway.serve(replica);
         replica.start();
+    }
+
+    private void wakeForClient(final long atNs)
+    {
+        if (isUp)
+        {
+            world.nodeEvents().wantCycle(this, Math.max(0, atNs - world.timeNs()) + settings.cycleDelayNs);
+        }
+    }
+
+    SimGateway gateway()
+    {
+        return gateway;
     }
 
     /** One cycle without what is heard: that comes as events of its own. Returns work done. */
     int cycle()
     {
         beginCycle();
+        int workCount = gateway.poll(cycleNs);
         rules.beforeCycle(replica.raft());
         final boolean wasReceiving = world.latecomers().isAwaited(this) && isReceiving();
         introduce();
-        final int workCount = replica.gate().doWork(cycleNs, world.sessions()) + replica.doWork();
+        workCount += replica.doWork();
+        world.subscribers().check(this);
+        workCount += gateway.send(cycleNs);
         rules.checkApplied(replica);
         if (wasReceiving && !isReceiving())
         {
@@ -266,19 +290,13 @@ final class SimNode implements RaftInvariants.Replica
         return replica.query(0, readId, consistency, maxLagNs, query, 0, length);
     }
 
-    /** What a client asks about its session: a code of the replica. */
-    SessionGate sessionDoor()
-    {
-        beginCycle();
-        return replica.gate();
-    }
-
     /** Closed in order, as an operator does. */
     void stop()
     {
         clock.worldTime(world.timeNs());
         isUp = false;
         replica.stop();
+        gateway.gateway.close();
         wal.close();
     }
 
@@ -290,6 +308,10 @@ final class SimNode implements RaftInvariants.Replica
         log.detach();
         hardState.detach();
         doubt.detach();
+        if (null != gateway)
+        {
+            gateway.close();
+        }
         if (null != replica)
         {
             replica.stop();

@@ -77,14 +77,15 @@ final class SimSettings
     final int orderWeight;
     final int plotWeight;
     final boolean isDamaging;
-    /** Clients with sessions, beside the others. */
-    final int sessionClients;
+    /** Users that never wait. */
+    final int senders;
     /** Commands that one of them may have under way. */
     final int sessionWindow;
-    final long retryNs;
-    /** How often such a client is away for longer than its session lives, or leaves for good. */
+    /** How often a user rests, at times for longer than its session lives. */
     final double absenceRate;
     final SessionLimits sessionLimits;
+    /** Whether a node may start with a lower limit for commands than the others have. */
+    final boolean hasShortLimits;
     final int readers;
     final boolean isReadLease;
     /** Readers that know no other way than by lease: the first ones. */
@@ -153,11 +154,10 @@ final class SimSettings
         orderWeight = isChanging ? random.between(1, 4) : random.nextInt(3);
         plotWeight = random.nextInt(5);
         isDamaging = !isChanging && 0 == random.nextInt(4);
-        sessionClients = random.between(1, 4);
+        senders = random.between(1, 3);
         sessionWindow = random.between(1, 6);
-        retryNs = random.between(electionMinNs / 4, 2 * electionMaxNs);
         absenceRate = random.rate(2, 0.2);
-        sessionLimits = sessionLimits(random, sessionClients);
+        sessionLimits = sessionLimits(random, senders + 1);
         readers = random.between(1, 4);
         isReadLease = random.nextBoolean();
         leaseReaders = isReadLease ? random.nextInt(readers + 1) : 0;
@@ -184,6 +184,7 @@ final class SimSettings
         pendingLimit = isMuch ? MUCH_COUNT : random.between(1, 64);
         pendingLength = isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000));
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
+        hasShortLimits = 0 == random.nextInt(8);
     }
 
     /** The constant delay between two nodes, which differs from pair to pair. */
@@ -195,7 +196,8 @@ final class SimSettings
     private static SessionLimits sessionLimits(final SimRandom random, final int clients)
     {
         return new SessionLimits(
-            random.between(1, 2 * clients), random.between(1_000 * MS, 4_000 * MS), random.between(1, 8),
+            random.nextInt(5) > 0 ? 4 * clients + 4 : random.between(1, 2 * clients),
+            random.between(2_000 * MS, 4_000 * MS), random.between(1, 8),
             random.between(1, 1 + random.nextInt(1_000)), random.between(1, 1 + random.nextInt(1_000)),
             random.nextBoolean() ? Pushes.LIMIT_DEFAULT : random.nextInt(3_000), Long.MAX_VALUE);
     }
@@ -314,6 +316,18 @@ final class SimSettings
             FencingToken.MAX_PART == maxTokenSequence && null == snapshots && !isDamaging && null == finale;
     }
 
+    /** Whether a term has enough tokens for clients to get through between two elections. */
+    boolean hasLastingTerms()
+    {
+        return maxTokenSequence >= 30;
+    }
+
+    /** Whether a term has enough tokens for a silent session to expire, whose time stands still between terms. */
+    boolean hasTermsForSessions()
+    {
+        return maxTokenSequence >= 8;
+    }
+
     /** Whether a node that finds damage goes on, and is repaired by the others. */
     boolean isDamageRepaired()
     {
@@ -330,7 +344,7 @@ final class SimSettings
             " ms, heartbeat " + heartbeatNs / MS + " ms, delay " + minDelayNs / US + "-" + maxDelayNs / US +
             " us" + (isFifo ? " in order" : "") + ", flush " + flushDelayNs / US + " us, segments of " +
             segmentLength + ", appends of " + maxAppendBytes + " x" + maxInflightMessages() + ", " + clients +
-            " clients on " + keys + " keys";
+            " clients on " + keys + " keys, sessions of " + sessionLimits.timeoutNs() / MS + " ms";
     }
 
     RaftConfig raftConfig(final int id, final long logId, final SimRandom ofNode)

@@ -2,16 +2,8 @@ package io.ukehi.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ukehi.codecs.client.SourceKind;
-import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.codecs.client.StreamDataEncoder;
-import io.ukehi.internal.client.PushSubscriptions;
-import io.ukehi.internal.replica.PushSource;
-import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.StreamSink;
-import io.ukehi.internal.replica.Streams;
-import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatch;
 import io.ukehi.kv.KvWatchListener;
@@ -19,268 +11,207 @@ import io.ukehi.kv.Watches;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
-import io.ukehi.sim.Subscribers.Message;
-import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.LangUtil;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client that receives the messages to a session or of a topic, or watches keys, with the production classes on both
- * sides. It loses data, is silent, throws, and starts again from what it has stored, also in the middle of an entry.
- * It must get every message once, in order and with the same bytes, or hear that the messages were dropped.
+ * A user's listener for the messages to its sessions, of a topic, or of a watch. It closes its subscription, also in
+ * the middle of an entry, and begins another one from what it has stored. It must get every message once, in order and
+ * with the same bytes, or hear that the messages were dropped.
  */
-final class Subscriber implements PushListener, KvWatchListener, StreamSink
+final class Subscriber implements PushListener, KvWatchListener
 {
-    /** What listeners throw: neither an unchecked exception nor an error. */
-    static final Throwable PLANNED = new Throwable("thrown by a listener on purpose");
+    private static final long NO_TOPIC = -1;
 
-    private static final long SECOND_NS = 1_000 * SimSettings.MS;
-
-    private record Member(Replica replica, Streams streams)
-    {
-    }
-
-    private final SimRandom random;
-    private final boolean isSession;
-    private final long id;
+    private final User user;
+    private final Subscribers record;
+    private final long topic;
     /** Of the watched keys; null if this is no watch. */
     private final String prefix;
-    private final List<Message> sent;
-    private final Map<Integer, Member> members = new HashMap<>();
-    private final ArrayDeque<Runnable> underWay = new ArrayDeque<>();
-    private PushSubscriptions client;
+    /** Null while there is no subscription. */
     private Supplier<Position> position;
     private Runnable closer;
-    private Member member;
-    private int nodeId;
-    private long clientId;
-    private long connects;
-    /** A time of its own, which passes while it reads. */
-    private long nowNs;
-    /** Credit in the first request; a later one has more by what was received. */
-    private long window;
+    /** Where the next subscription begins; null before the first watch. */
+    private Position stored;
+    /** Whether the subscription has a position of another history. */
+    private boolean isForeign;
+    private long sessionId;
     /** Number of the first message that has neither come nor been passed. */
     private int next = 1;
-    private long droppedIndex;
-    /** Its own position while it tries one of another history; otherwise null. */
-    private Position own;
-    private boolean isEnded;
-    private boolean isHealed;
+    /** A watch wants no change from before this index. */
+    private long firstIndex;
+    /** What it must get in the end: messages, and for a watch the entries to pass; negative until that is asked. */
+    private int wantedCount = -1;
+    private long wantedIndex;
 
-    Subscriber(
-        final SimRandom random, final boolean isSession, final long id, final String prefix, final List<Message> sent)
+    private Subscriber(final User user, final long topic, final String prefix)
     {
-        this.random = random;
-        this.isSession = isSession;
-        this.id = id;
+        this.user = user;
+        this.record = user.world.subscribers();
+        this.topic = topic;
         this.prefix = prefix;
-        this.sent = sent;
-        start(null == prefix ? new Position(0, 0, 1) : Position.ofIndex(sent.getFirst().index()));
+        stored = null == prefix ? new Position(0, 0, 1) : null;
     }
 
-    static void rethrowUnplanned(final Throwable thrown)
+    static Subscriber ofSession(final User user)
     {
-        if (PLANNED != thrown)
+        return new Subscriber(user, NO_TOPIC, null);
+    }
+
+    static Subscriber ofTopic(final User user, final long topic)
+    {
+        return new Subscriber(user, topic, null);
+    }
+
+    static Subscriber ofWatch(final User user, final String prefix)
+    {
+        return new Subscriber(user, Watches.TOPIC, prefix);
+    }
+
+    /** Whether there is no subscription. Now and then this ends the present one first. */
+    boolean isToBeOpened()
+    {
+        if (null != position && NO_TOPIC != topic && user.happens(null == prefix ? 200 : 20))
         {
-            LangUtil.rethrowUnchecked(thrown);
+            close();
         }
+        return null == position;
     }
 
-    private boolean happens(final int oneIn)
+    /** Subscribes to the session or the topic, if that is due. */
+    void lookAfter(final UkehiClient client)
     {
-        return !isHealed && 0 == random.nextInt(oneIn);
-    }
-
-    private void start(final Position from)
-    {
-        clientId++;
-        isEnded = false;
-        underWay.clear();
-        client = new PushSubscriptions(this::request, 0, Subscriber::rethrowUnplanned);
-        if (null == prefix)
+        if (isToBeOpened())
         {
             final PushSubscription subscription =
-                isSession ? client.toSession(this) : client.toTopic(id, from, 0, new byte[0], this);
+                NO_TOPIC == topic ? client.receive(this) : client.subscribe(topic, from(), this);
             position = subscription::position;
             closer = subscription::close;
         }
-        else
-        {
-            final KvWatch watch = Watches.ofPrefix(client, prefix, from, this);
-            position = watch::position;
-            closer = watch::close;
-        }
     }
 
-    private void restart()
+    /** Opens the watch. This waits for a command. */
+    void watch(final KvClient store)
     {
-        final Position stored = null == own ? Position.parse(position.get().toString()) : own;
-        own = null;
-        if (0 != stored.history() && happens(8))
-        {
-            own = stored;
-            start(new Position(~stored.history(), stored.index(), stored.number()));
-        }
-        else if (null != prefix && happens(2))
+        final Position from = from();
+        final KvWatch watch = store.watchPrefix(prefix, from, this);
+        position = watch::position;
+        closer = watch::close;
+        if (0 == from.number() && !isForeign)
         {
             // A plain revision may repeat the first changes of a transaction.
-            while (next > 1 && sent.get(next - 2).index() >= stored.index())
+            firstIndex = watch.position().index();
+            while (next > 1 && sent().get(next - 2).index() >= firstIndex)
             {
                 next--;
             }
-            start(Position.ofIndex(stored.index()));
-        }
-        else
-        {
-            start(stored);
         }
     }
 
-    /** One exchange with a node, which the client takes for the leader. */
-    void read(final SimNode node)
+    private Position from()
     {
-        final Replica replica = node.replica();
-        if (isSession)
+        isForeign = null != stored && 0 != stored.history() && user.happens(8);
+        if (isForeign)
         {
-            final SessionState session = replica.sessions().get(id);
-            if (null == session)
-            {
-                return;
-            }
-            clientId = session.clientId();
+            return new Position(~stored.history(), stored.index(), stored.number());
         }
-        else if (isEnded || happens(100))
+        if (null == stored)
         {
-            restart();
+            return Position.ofIndex(sent().isEmpty() || user.random.nextBoolean() ? 0 : sent().getFirst().index());
         }
-        if (null == member || member.replica != replica || happens(10))
-        {
-            nodeId = node.id();
-            member = members.compute(nodeId, (key, known) -> null != known && known.replica == replica ? known :
-                new Member(replica, new Streams(this).source(SourceKind.PUSH, new PushSource(replica))));
-            client.doWork(0, id, nowNs);
-            connects++;
-        }
-        nowNs += happens(50) ? 20 * SECOND_NS : SECOND_NS;
-        droppedIndex = Math.max(droppedIndex, replica.pushes().droppedIndex());
-        client.identity(node.raft().clusterIdentity());
-        client.doWork(connects, id, nowNs);
-        member.streams.doWork(nowNs);
-        while (!underWay.isEmpty() && !happens(10))
-        {
-            underWay.poll().run();
-        }
+        return null != prefix && user.happens(2) ? Position.ofIndex(stored.index()) : stored;
     }
 
-    void readLast(final SimNode leader)
+    private void close()
     {
-        isHealed = true;
-        for (int i = 0; i < 20 + sent.size() / 100; i++)
+        closer.run();
+        onClientClosed();
+    }
+
+    void onClientClosed()
+    {
+        if (null != position && !isForeign)
         {
-            read(leader);
+            stored = Position.parse(position.get().toString());
         }
-        check(null == nextWanted() || isSession && null == leader.replica().sessions().get(id),
-            "a subscriber gets all messages in the end");
-        check(null == prefix || position.get().index() > leader.replica().appliedIndex(),
-            "a watch passes the entries that do not concern it");
+        position = null;
     }
 
-    /** Little credit leaves messages half sent. */
-    private boolean request(
-        final long subscriptionId, final SourceKind source, final long at, final long credit, final DirectBuffer bytes)
+    private List<Subscribers.Message> sent()
     {
-        window = 0 == window ? credit : window;
-        final long granted = credit < 0 || isHealed ? credit : credit - window + 1 + random.nextInt(600);
-        if (!happens(20))
+        if (NO_TOPIC == topic && sessionId != user.host.wire.subscribedSessionId)
         {
-            member.streams.onSubscribe(clientId, subscriptionId, source, at, granted, bytes, 0, bytes.capacity());
+            sessionId = user.host.wire.subscribedSessionId;
+            next = 1;
+            wantedCount = -1;
         }
-        return true;
+        return record.sent(NO_TOPIC == topic, NO_TOPIC == topic ? sessionId : topic);
     }
 
-    @Override
-    public int send(
-        final long toClientId, final long subscriptionId, final long sentBefore, final long after,
-        final int remaining, final StreamCode code, final DirectBuffer buffer, final int offset, final int length)
+    /** Whether it has got all that was sent when this was first asked. */
+    boolean hasAll()
     {
-        if (toClientId != clientId || happens(20))
+        final List<Subscribers.Message> sent = sent();
+        if (wantedCount < 0)
         {
-            return random.nextBoolean() ? SENT : LATER;
+            wantedCount = sent.size();
+            wantedIndex = user.world.invariants().committedIndex();
         }
-        final int head = StreamDataEncoder.BLOCK_LENGTH;
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[head + length]);
-        new StreamDataEncoder().wrap(copy, 0).subscriptionId(subscriptionId).sentBefore(sentBefore)
-            .position(after).remaining(remaining).code(code);
-        copy.putBytes(head, buffer, offset, length);
-        final StreamDataDecoder data = new StreamDataDecoder().wrap(copy, 0, head, StreamDataDecoder.SCHEMA_VERSION);
-        underWay.add(() -> client.onStreamData(data, copy, head, length, nowNs));
-        return SENT;
-    }
-
-    @Override
-    public boolean isConnected(final long toClientId)
-    {
-        return toClientId == clientId;
-    }
-
-    private void check(final boolean holds, final String rule)
-    {
-        Violation.check(holds, rule, nodeId, next);
+        nextWanted();
+        return null != position && !isForeign && next > wantedCount &&
+            (null == prefix || position.get().index() > wantedIndex);
     }
 
     /** Null if there is none yet. */
-    private Message nextWanted()
+    private Subscribers.Message nextWanted()
     {
-        while (next <= sent.size() && null != prefix && !sent.get(next - 1).text().startsWith(prefix))
+        final List<Subscribers.Message> sent = sent();
+        while (next <= sent.size() && null != prefix &&
+            (sent.get(next - 1).index() < firstIndex || !sent.get(next - 1).text().startsWith(prefix)))
         {
             next++;
         }
         return next <= sent.size() ? sent.get(next - 1) : null;
     }
 
-    private void take(final Message message)
+    private void take(final Subscribers.Message message)
     {
-        check(null == own, "a position of another history gets no messages");
-        check(message.equals(nextWanted()) && position.get().number() == ++next,
+        user.check(null != position, "a closed subscription gets no messages");
+        user.check(!isForeign, "a position of another history gets no messages");
+        user.check(message.equals(nextWanted()) && position.get().number() == ++next,
             "a subscriber gets each message once, in order and as it was sent");
-        if (!isSession && happens(30))
+        if (NO_TOPIC != topic && user.happens(null == prefix ? 30 : 8))
         {
-            closer.run();
-            isEnded = true;
+            close();
         }
-        if (happens(20))
-        {
-            LangUtil.rethrowUnchecked(PLANNED);
-        }
+        user.misbehave();
     }
 
     @Override
     public void onMessage(final long number, final long index, final DirectBuffer buffer, final int at, final int size)
     {
-        take(Message.of(index, buffer, at, size));
+        take(Subscribers.Message.of(index, buffer, at, size));
     }
 
     @Override
     public void onPut(final KvEntry entry)
     {
-        take(new Message(entry.version(), new String(entry.key(), UTF_8) + entry.valueText()));
+        take(new Subscribers.Message(entry.version(), new String(entry.key(), UTF_8) + entry.valueText()));
     }
 
     @Override
     public void onDelete(final byte[] key, final long revision)
     {
-        take(new Message(revision, new String(key, UTF_8)));
+        take(new Subscribers.Message(revision, new String(key, UTF_8)));
     }
 
     @Override
     public void onMissed(final long fromNumber, final long toNumber)
     {
-        check(fromNumber == next && toNumber <= sent.size() && sent.get((int)toNumber - 1).index() <= droppedIndex,
+        final List<Subscribers.Message> sent = sent();
+        user.check(fromNumber == next && toNumber <= sent.size() &&
+            (0 == toNumber || sent.get((int)toNumber - 1).index() <= record.droppedIndex()),
             "a subscriber misses only what was dropped");
         next = (int)toNumber + 1;
     }
@@ -292,15 +223,22 @@ final class Subscriber implements PushListener, KvWatchListener, StreamSink
     }
 
     @Override
-    public void onOtherHistory(final long topic, final Position refused)
+    public void onOtherHistory(final long ofTopic, final Position refused)
     {
-        check(null != own && !isEnded, "only a position of another history is refused, and once");
-        isEnded = true;
+        user.check(isForeign && null != position, "only a position of another history is refused, and once");
+        position = null;
     }
 
     @Override
     public void onOtherHistory(final byte[] key, final Position refused)
     {
-        onOtherHistory(id, refused);
+        onOtherHistory(topic, refused);
+    }
+
+    @Override
+    public String toString()
+    {
+        return (NO_TOPIC == topic ? "session " + sessionId : null == prefix ? "topic " + topic : "watch " + prefix) +
+            (null == position ? " closed" : " at " + position.get()) + ", wants " + next + " of " + sent().size();
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What the state machine has sent to each session and topic, and a {@link Subscriber} of each. */
+/** What the state machine has sent to each session and topic. Each {@link Subscriber} compares its messages with it. */
 final class Subscribers
 {
     static final int TOPICS = 3;
@@ -28,17 +28,11 @@ final class Subscribers
         }
     }
 
-    private final SimRandom random;
     private final Map<Long, List<Message>> sessions = new HashMap<>();
     private final Map<Long, List<Message>> topics = new HashMap<>();
-    private final List<Subscriber> all = new ArrayList<>();
+    private long droppedIndex;
     /** Bytes of all messages that were sent, as the limit counts them. */
     private long sentBytes;
-
-    Subscribers(final SimRandom random)
-    {
-        this.random = random;
-    }
 
     /** Writes the message that a number stands for; returns its length. */
     static int write(final UnsafeBuffer buffer, final long seed)
@@ -54,41 +48,34 @@ final class Subscribers
     /** A node has applied an entry that sends a message. */
     void onSent(final boolean isSession, final long id, final long number, final Message message)
     {
-        final List<Message> sent = (isSession ? sessions : topics).computeIfAbsent(id, key -> new ArrayList<>());
+        final List<Message> sent = sent(isSession, id);
         if (number == sent.size() + 1)
         {
             sent.add(message);
             sentBytes += 28 + message.text.length() + (Watches.TOPIC == id ? Watches.KEY_OFFSET : 0);
-            if (1 == number && Watches.TOPIC == id)
-            {
-                all.add(new Subscriber(random, false, id, StoreUser.PREFIX, sent));
-                all.add(new Subscriber(random, false, id, StoreUser.PREFIX + 1, sent));
-            }
-            else if (1 == number)
-            {
-                all.add(new Subscriber(random, isSession, id, null, sent));
-            }
         }
         Violation.check(number <= sent.size() && sent.get((int)number - 1).equals(message),
             "every node sends the same messages with the same numbers", 0, message.index);
     }
 
-    /** A node has done a cycle. Some subscribers read from it; one that has lost its leadership may have some left. */
-    void onCycle(final SimNode node)
+    /** The messages to a session or of a topic, by their numbers. */
+    List<Message> sent(final boolean isSession, final long id)
     {
-        if (all.isEmpty() || random.nextInt(node.isLeader() ? 4 : 40) > 0)
-        {
-            return;
-        }
+        return (isSession ? sessions : topics).computeIfAbsent(id, key -> new ArrayList<>());
+    }
+
+    /** A node has applied entries. */
+    void check(final SimNode node)
+    {
         final Pushes pushes = node.replica().pushes();
         Violation.check(0 == pushes.droppedIndex() || sentBytes > pushes.limit(),
             "messages are dropped only for newer ones", node.id(), pushes.droppedIndex());
-        all.get(random.nextInt(all.size())).read(node);
+        droppedIndex = Math.max(droppedIndex, pushes.droppedIndex());
     }
 
-    /** Nothing is under way any more: each subscriber gets the rest from the leader. */
-    void readLast(final SimNode leader)
+    /** Some node has dropped the messages up to this index. */
+    long droppedIndex()
     {
-        all.forEach(subscriber -> subscriber.readLast(leader));
+        return droppedIndex;
     }
 }

@@ -11,9 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Clients without sessions. Each has one command under way, and asks any node. A command ends as committed with a
- * result, as rejected, or, without an answer in time, as unknown. Values are unique, so each one shows which command
- * wrote it.
+ * Programs that embed a node, and so have no session. Each has one command under way, and asks any node. A command ends
+ * as committed with a result, as rejected, or, without an answer in time, as unknown. Values are unique, so each one
+ * shows which command wrote it.
  */
 final class Workload
 {
@@ -148,7 +148,8 @@ final class Workload
         final int length)
     {
         final int index = (int)header.index();
-        final long answer = world.dialect().read(node, reply, offset, length);
+        final long answer = Call.NO_OP == op ? Arrays.hashCode(Calls.bytes(reply, offset, length)) :
+            world.dialect().read(node.id(), reply, offset, length);
         final long result = answer >> 8;
         final int status = (int)(answer & 0xFF);
         final long digest = SimRandom.mix(
@@ -160,8 +161,8 @@ final class Workload
         if (0 == applied[index])
         {
             applied[index] = digest;
-            Violation.check(history.applied(op, index), "a command is applied once, and not if it was rejected",
-                node.id(), index);
+            Violation.check(Call.NO_OP == op || history.applied(op, index),
+                "a command is applied once, and not if it was rejected", node.id(), index);
         }
         Violation.check(applied[index] == digest, "every node applies the same and answers the same", node.id(), index);
     }
@@ -175,7 +176,7 @@ final class Workload
     /** A node answers a client without a session. */
     void answer(final SimNode node, final int op, final DirectBuffer reply, final int offset, final int length)
     {
-        final long answer = world.dialect().read(node, reply, offset, length);
+        final long answer = world.dialect().read(node.id(), reply, offset, length);
         answer(node, op, History.COMMITTED, (int)(answer & 0xFF), answer >> 8);
     }
 

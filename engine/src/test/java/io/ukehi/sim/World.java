@@ -9,9 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A simulated cluster with its clients and faults, in one thread. The seed determines every event exactly. After every
- * event the rules are checked. At the end all faults stop, the cluster must work again, and the clients' history is
- * checked.
+ * A simulated cluster with its clients and faults. The seed determines every event exactly. After every event the rules
+ * are checked. At the end all faults stop, the cluster must work again, and the clients' history is checked.
  */
 public final class World
 {
@@ -33,9 +32,11 @@ public final class World
     private final RaftInvariants invariants;
     private final ElapsedTime elapsedTime;
     private final Workload workload;
-    private final SessionWorkload sessions;
+    private final ClientNetwork clientNetwork;
+    private final Users users;
+    private final Calls calls = new Calls();
     private final Readers readers;
-    private final Subscribers subscribers;
+    private final Subscribers subscribers = new Subscribers();
     private final FaultInjector faults;
     private final MemberChanges members;
     private final Latecomers latecomers;
@@ -48,6 +49,9 @@ public final class World
     private long[] stateDigests = new long[256];
     private long timeNs;
     private long events;
+    private long userEvents;
+    /** The first violation that was found in a listener or a state machine, where it may have been caught. */
+    private Violation failure;
     private long digest;
     private boolean isHealed;
     /** Until then clients have nothing new to ask. */
@@ -74,14 +78,14 @@ public final class World
         this.trace = trace;
         this.random = new SimRandom(seed);
         this.settings = new SimSettings(random.split(1));
-        this.subscribers = new Subscribers(new SimRandom(~seed));
         this.dialect = null == application ?
-            new KvDialect(settings.maxValueLength, 4 * settings.electionMaxNs, subscribers) :
+            new KvDialect(this) :
             new ApplicationDialect(application, seed);
         this.network = new SimNetwork(this, random.split(2));
         this.faults = new FaultInjector(this, random.split(3));
         this.workload = new Workload(this, random.split(4));
-        this.sessions = new SessionWorkload(this, workload, random.split(5));
+        this.users = new Users(this, random.split(5));
+        this.clientNetwork = new ClientNetwork(this, new SimRandom(~seed));
         this.readers = new Readers(this, random.split(6));
         this.members = new MemberChanges(this, random.split(7));
         this.latecomers = new Latecomers(this, new SimRandom(SimRandom.mix(seed)));
@@ -116,10 +120,11 @@ public final class World
                 queue.put(SimEvent.Kind.RESTART, random.nextLong(settings.electionMaxNs), node.id(), 0);
             }
             workload.start();
-            sessions.start();
+            users.start();
             readers.start();
             queue.put(SimEvent.Kind.FAULT, faults.nextNs(), 0, 0);
-            while (events < maxEvents)
+            // The users' turns come on top, so that they do not thin out the faults of the members.
+            while (events - userEvents < maxEvents)
             {
                 step();
             }
@@ -134,16 +139,13 @@ public final class World
             }
             isUndecided = lastChecks.checkHistory();
         }
-        catch (final Violation violation)
-        {
-            throw violation;
-        }
         catch (final Throwable thrown)
         {
-            throw new Violation(thrown.toString(), thrown);
+            throw fail(thrown instanceof Violation violation ? violation : new Violation(thrown.toString(), thrown));
         }
         finally
         {
+            users.stop();
             for (final SimNode node : nodes)
             {
                 if (node.isUp())
@@ -169,6 +171,17 @@ public final class World
             digest += event.buffer.getLong(Long.BYTES) + event.length;
         }
         dispatch(event);
+        if (null != failure)
+        {
+            throw failure;
+        }
+    }
+
+    /** The run ends after this event, also if somebody catches the violation. Returns the first one of the run. */
+    Violation fail(final Violation violation)
+    {
+        failure = null == failure ? violation : failure;
+        return failure;
     }
 
     private void dispatch(final SimEvent event)
@@ -177,11 +190,13 @@ public final class World
         {
             case CLIENT -> workload.onWake(event.node);
             case REPLY -> workload.onReply(event);
-            case SESSION_CLIENT -> sessions.onWake(event.node);
-            case SESSION_REPLY -> sessions.onReply(event);
+            case USER, USER_FAULT, OTHER_CLUSTER ->
+            {
+                userEvents++;
+                users.handle(event);
+            }
             case READER -> readers.onWake(event.node);
             case READ_REPLY -> readers.onReply(event);
-            case TAP, TAP_DATA -> readers.taps().handle(event);
             case FAULT ->
             {
                 if (!isHealed)
@@ -235,7 +250,7 @@ public final class World
         faults.calm();
         longCommands.end();
         workload.end();
-        sessions.end();
+        users.end();
         readers.end();
         for (final SimNode node : nodes)
         {
@@ -403,9 +418,19 @@ public final class World
         return subscribers;
     }
 
-    SessionWorkload sessions()
+    Users users()
     {
-        return sessions;
+        return users;
+    }
+
+    Calls calls()
+    {
+        return calls;
+    }
+
+    ClientNetwork clientNetwork()
+    {
+        return clientNetwork;
     }
 
     List<SimNode> nodes()
@@ -478,6 +503,10 @@ public final class World
         {
             text.append("\n  ").append(node);
         }
+        for (final User user : users.all())
+        {
+            text.append("\n  ").append(user);
+        }
         return text.toString();
     }
 
@@ -488,7 +517,6 @@ public final class World
             {
                 case DELIVER -> MessageText.of(event);
                 case REQUEST, REPLY -> workload.history().describe((int)event.a);
-                case SESSION_REQUEST, SESSION_REPLY -> event.a + " " + event.b + " " + event.c;
                 case CYCLE, FLUSH -> node(event.node).toString();
                 default -> "";
             };

@@ -1,35 +1,32 @@
 package io.ukehi.sim;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvStatus;
-import io.ukehi.kv.KvTransaction;
 import io.ukehi.kv.Watches;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.LangUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * The key-value store, which gets a transaction on watched keys together with some commands. The transaction follows
- * from the entry, and leaves the clients' keys alone. A value is the time at which its key expires, or 0. This checks
- * what the store does and publishes.
- */
-final class StoreUser extends WrappedMachine implements Services
+/** The key-value store. This checks what transactions and expiry do to the watched keys, and what is published. */
+final class CheckedStore extends WrappedMachine implements Services
 {
-    static final String PREFIX = "#";
-
-    private static final int KEYS = 4;
+    /** A query at which the state machine throws. */
+    static final byte[] FAULTY_QUERY = "faulty query".getBytes(UTF_8);
 
     /** The rules of simulated programs are not those of the store, which has transactions from version 1 on. */
     private record Header(
@@ -62,8 +59,7 @@ final class StoreUser extends WrappedMachine implements Services
         }
     }
 
-    private final Subscribers subscribers;
-    private final long longestTtlNs;
+    private final World world;
     private final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
     private final Answer answer = new Answer();
     private final KvReplyDecoder decoder = new KvReplyDecoder();
@@ -71,11 +67,10 @@ final class StoreUser extends WrappedMachine implements Services
     private final List<String> published = new ArrayList<>();
     private long index;
 
-    StoreUser(final Subscribers subscribers, final long longestTtlNs)
+    CheckedStore(final World world)
     {
         super(new KvStateMachine());
-        this.subscribers = subscribers;
-        this.longestTtlNs = longestTtlNs;
+        this.world = world;
     }
 
     @Override
@@ -90,53 +85,40 @@ final class StoreUser extends WrappedMachine implements Services
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
         index = header.index();
-        machine.onCommand(header, buffer, offset, length, reply);
-        final SimRandom random = new SimRandom(SimRandom.mix(index) ^ header.clusterTimeNs());
-        if (0 == random.nextInt(8))
+        final WatchedTransaction transaction = header.sessionId() > 0 ? world.calls().of(header).transaction : null;
+        final Map<String, Long> state = null == transaction ? null : state();
+        final boolean isWatched = services.lastPublished(Watches.TOPIC) > 0;
+        published.clear();
+        machine.onCommand(new Header(index, header.term(), header.fencingToken(), header.clusterTimeNs(),
+            header.sessionId(), header.correlationId(), 1), buffer, offset, length, reply);
+        if (null != transaction)
         {
-            commit(new Header(index, header.term(), header.fencingToken(), header.clusterTimeNs(), 0, 0, 1), random);
+            final List<String> changes = transaction.applyTo(state, header.clusterTimeNs());
+            Violation.check(state.equals(state()) &&
+                (isWatched ? changes : List.of()).equals(published.stream().sorted().toList()),
+                "a transaction makes and publishes all changes of one side", 0, index);
         }
     }
 
-    private void commit(final Header header, final SimRandom random)
+    @Override
+    public boolean onQuery(
+        final long atIndex, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
-        machine.onCommand(header, command, 0, KvCodec.encodeWatch(command, 0), answer);
-        final Map<String, Long> state = state();
-        final List<String> changes = new ArrayList<>();
-        final boolean holds = !state.containsKey(PREFIX + 0);
-        final KvTransaction transaction = new KvTransaction().ifAbsent(PREFIX + 0);
-        for (int i = 0; i < 2 * KEYS; i++)
+        if (FAULTY_QUERY.length == length && Arrays.equals(FAULTY_QUERY, Calls.bytes(buffer, offset, length)))
         {
-            if (KEYS == i)
-            {
-                transaction.otherwise();
-            }
-            final String key = PREFIX + i % KEYS;
-            final int kind = random.nextInt(5);
-            final long ttlNs = 1 + random.nextLong(longestTtlNs);
-            final long value = 0 == kind ? header.clusterTimeNs() + ttlNs : 0;
-            switch (kind)
-            {
-                case 0 -> transaction.put(key, Long.toString(value), ttlNs);
-                case 1 -> transaction.put(key, "0");
-                case 2 -> transaction.delete(key);
-                default -> transaction.get(key);
-            }
-            final boolean isDone = holds == i < KEYS;
-            if (isDone && kind < 2)
-            {
-                state.put(key, value);
-                changes.add(key + value);
-            }
-            else if (isDone && 2 == kind && null != state.remove(key))
-            {
-                changes.add(key);
-            }
+            reply.put(FAULTY_QUERY);
+            LangUtil.rethrowUnchecked(new User.Planned());
         }
-        published.clear();
-        machine.onCommand(header, command, 0, transaction.encode(command, 0), answer);
-        Violation.check(state.equals(state()) && changes.equals(published.stream().sorted().toList()),
-            "a transaction makes and publishes all changes of one side", 0, index);
+        return machine.onQuery(atIndex, buffer, offset, length, reply);
+    }
+
+    /** The store publishes that it has freed the session's locks. */
+    @Override
+    public void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        final long appliedIndex = world.nodeEvents().acting().replica().appliedIndex();
+        index = SessionEnd.CLOSED_BY_STATE_MACHINE == reason ? appliedIndex : appliedIndex + 1;
+        machine.onSessionClosed(sessionId, clusterTimeNs, reason);
     }
 
     @Override
@@ -147,22 +129,28 @@ final class StoreUser extends WrappedMachine implements Services
         final long firstNs = state.values().stream().filter(ns -> ns > 0).min(Long::compare).orElse(Long.MAX_VALUE);
         published.clear();
         machine.onTimer(header, timerId);
-        Violation.check(firstNs <= header.clusterTimeNs() && 1 == published.size() &&
-            Long.valueOf(firstNs).equals(state.remove(published.getFirst())) && state.equals(state()),
+        final Map<String, Long> after = state();
+        final List<String> gone = state.keySet().stream().filter(key -> !after.containsKey(key)).toList();
+        Violation.check(firstNs <= header.clusterTimeNs() && 1 == gone.size() &&
+            firstNs == state.remove(gone.getFirst()) && state.equals(after) &&
+            published.equals(services.lastPublished(Watches.TOPIC) > 0 ? gone : List.of()),
             "keys expire in their turn, not early, and with a message", 0, index);
     }
 
+    /** When each watched key expires; 0 for one that does not. */
     private Map<String, Long> state()
     {
         final Map<String, Long> state = new HashMap<>();
-        for (int i = 0; i < KEYS; i++)
+        for (int i = 0; i < WatchedTransaction.KEYS; i++)
         {
-            final UnsafeBuffer key = new UnsafeBuffer((PREFIX + i).getBytes(UTF_8));
-            machine.onQuery(index, command, 0, KvCodec.encodeGet(command, 0, key, 0, key.capacity()), answer);
+            final UnsafeBuffer key = new UnsafeBuffer((WatchedTransaction.PREFIX + i).getBytes(UTF_8));
+            final int length = Watches.encodeExpiry(command, key);
+            machine.onQuery(index, command, 0, length, answer);
             decoder.wrap(answer.buffer(0), 0, answer.length());
             if (KvStatus.OK == decoder.status())
             {
-                state.put(PREFIX + i, decoder.buffer().parseLongAscii(decoder.valueOffset(), decoder.valueLength()));
+                final long expiryNs = decoder.buffer().getLong(decoder.valueOffset(), LITTLE_ENDIAN);
+                state.put(WatchedTransaction.PREFIX + i, expiryNs);
             }
         }
         return state;
@@ -176,7 +164,7 @@ final class StoreUser extends WrappedMachine implements Services
         final long number = services.publish(topic, buffer, offset, kept);
         final Subscribers.Message change =
             Subscribers.Message.of(index, buffer, offset + Watches.KEY_OFFSET, kept - Watches.KEY_OFFSET);
-        subscribers.onSent(false, topic, number, change);
+        world.subscribers().onSent(false, topic, number, change);
         published.add(change.text());
         return number;
     }

@@ -1,0 +1,78 @@
+package io.ukehi.sim;
+
+import io.ukehi.statemachine.CommandHeader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** Knows which {@link Call} each command of each session is, and compares what users are told with what is applied. */
+final class Calls
+{
+    /** The calls of each session, by their numbers. */
+    private final Map<Long, List<Call>> sessions = new HashMap<>();
+
+    static byte[] bytes(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    /** A client sends a command, for the first time or again. */
+    void onSent(final User user, final long sessionId, final long sequence, final byte[] command)
+    {
+        final List<Call> calls = sessions.computeIfAbsent(sessionId, id -> new ArrayList<>());
+        if (sequence == calls.size() + 1)
+        {
+            final Call call = user.takeUnsent(sessionId, command);
+            user.check(null != call, "a client sends only commands that it has accepted");
+            calls.add(call);
+        }
+        user.check(sequence <= calls.size(), "a client sends its commands in order");
+        final byte[] given = calls.get((int)sequence - 1).command;
+        user.check(null == given || Arrays.equals(given, command), "a client sends a command as its caller gave it");
+    }
+
+    /** The call whose command is being applied. */
+    Call of(final CommandHeader header)
+    {
+        return sessions.get(header.sessionId()).get((int)header.correlationId() - 1);
+    }
+
+    /** A node has applied a command of a session. */
+    Call onApplied(final SimNode node, final CommandHeader header, final byte[] reply)
+    {
+        final Call call = of(header);
+        final long index = header.index();
+        Violation.check(0 == call.index || call.index == index, "a session's command is applied at one index",
+            node.id(), index);
+        Violation.check(index <= call.finalIndex,
+            "a command is not applied after its sender has learned that it was not", node.id(), index);
+        if (0 == call.index)
+        {
+            call.index = index;
+            call.reply = reply;
+            checkOrder(node, sessions.get(header.sessionId()), (int)header.correlationId() - 1);
+        }
+        return call;
+    }
+
+    /** What a node applies as it starts again is not seen, so a command may be seen first by a node that is behind. */
+    private static void checkOrder(final SimNode node, final List<Call> calls, final int position)
+    {
+        final long index = calls.get(position).index;
+        for (final int step : new int[]{-1, 1})
+        {
+            int other = position + step;
+            while (other >= 0 && other < calls.size() && 0 == calls.get(other).index)
+            {
+                other += step;
+            }
+            Violation.check(other < 0 || other == calls.size() || (calls.get(other).index - index) * step > 0,
+                "a session's commands are applied in order", node.id(), index);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.client.ClientEndpoint;
+import io.ukehi.internal.client.ClientPort;
+import io.ukehi.internal.client.LinkSettings;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+
+/** The machine of a {@link User}: its clock, its address, its links to the members, and the port of its client. */
+final class ClientHost
+{
+    final ClientWire wire;
+    final SimClock clock;
+    private final World world;
+    private final User user;
+    private final SimRandom random;
+    private Port port;
+    private int addressCount;
+    /** A bit for each member that it cannot reach, by its id. */
+    private int cutMembers;
+    private long cutUntilNs;
+    private long distanceNs;
+
+    ClientHost(final World world, final User user, final SimRandom random)
+    {
+        this.world = world;
+        this.user = user;
+        this.random = random;
+        wire = new ClientWire(world, user, random);
+        // A lease allows for a twentieth between two clocks, and those of the members already differ by more.
+        clock = new SimClock(random, 0);
+    }
+
+    long nanoTime()
+    {
+        clock.worldTime(world.timeNs());
+        return clock.nanoTime();
+    }
+
+    boolean isTraced()
+    {
+        return world.isTraced();
+    }
+
+    void say(final String text)
+    {
+        user.say(text);
+    }
+
+    /** As {@link ClientPort.Factory}. */
+    ClientPort open(final LinkSettings settings, final ClientPort.Receiver receiver)
+    {
+        port = new Port(settings, receiver);
+        return port;
+    }
+
+    void cut(final int members, final long lengthNs)
+    {
+        cutMembers = members;
+        cutUntilNs = world.timeNs() + lengthNs;
+    }
+
+    /** @param nodeId 0 for another cluster, which is always in reach. */
+    boolean isCutFrom(final int nodeId)
+    {
+        return world.timeNs() < cutUntilNs && !world.isHealed() && nodeId > 0 && 0 != (cutMembers >> nodeId & 1);
+    }
+
+    /** From now on the members are so far away, one way. Another cluster is always near. */
+    void distance(final long newDistanceNs)
+    {
+        distanceNs = newDistanceNs;
+    }
+
+    long distanceNs(final int nodeId)
+    {
+        return nodeId > 0 ? distanceNs : 0;
+    }
+
+    /** The machine gets another address. The connections that the client has opened carry nothing any more. */
+    void move()
+    {
+        if (null != port && null != port.station)
+        {
+            world.hit(FaultKind.CLIENT_MOVED);
+            port.station.isMoved = true;
+            port.formerStations.add(port.station);
+            port.leave();
+            port.listen();
+        }
+    }
+
+    /** The client's media driver ends. The next one is there when the client has noticed that. */
+    void loseDriver()
+    {
+        if (null != port && null != port.station)
+        {
+            world.hit(FaultKind.DRIVER_LOST);
+            port.station.isMoved = true;
+            port.isDriverLost = true;
+        }
+    }
+
+    private final class Port implements ClientPort, Station.Reader
+    {
+        private final LinkSettings settings;
+        private final Receiver receiver;
+        private final List<Integer> lostImages = new ArrayList<>();
+        private final List<Station> formerStations = new ArrayList<>();
+        /** Null after the end. */
+        private Station station;
+        private boolean isDriverLost;
+
+        Port(final LinkSettings settings, final Receiver receiver)
+        {
+            this.settings = settings;
+            this.receiver = receiver;
+            listen();
+        }
+
+        private void listen()
+        {
+            final String address = "user" + user.number + "-" + ++addressCount + ":4000";
+            station = new Station(ClientNetwork.channelOf(address), ClientHost.this, 0, user::wakeAt);
+            station.isMoved = isDriverLost;
+            world.clientNetwork().listen(station);
+        }
+
+        private void leave()
+        {
+            world.clientNetwork().forget(station);
+        }
+
+        @Override
+        public Outlet open(final ClientEndpoint member)
+        {
+            return world.clientNetwork().open(station, member.channel(), member.streamId());
+        }
+
+        @Override
+        public String responseChannel(final ClientEndpoint member)
+        {
+            return station.channel;
+        }
+
+        @Override
+        public int responseStreamId()
+        {
+            return 4000;
+        }
+
+        @Override
+        public long draw()
+        {
+            return random.nextLong() >>> 1 | 1;
+        }
+
+        @Override
+        public int poll()
+        {
+            return station.poll(this, settings.fragmentLimit());
+        }
+
+        @Override
+        public boolean onMessage(final int image, final DirectBuffer buffer, final int length)
+        {
+            wire.onReceived(buffer);
+            receiver.onMessage(image, buffer, 0, length);
+            return true;
+        }
+
+        @Override
+        public void onImageLost(final int image)
+        {
+            lostImages.add(image);
+        }
+
+        @Override
+        public void doWork(final boolean isSilent, final long nowNs)
+        {
+            if (isSilent && isDriverLost)
+            {
+                isDriverLost = false;
+                receiver.onPortLost();
+                leave();
+                listen();
+                receiver.onPortRenewed(nowNs);
+            }
+            while (isSilent && !formerStations.isEmpty())
+            {
+                world.clientNetwork().end(formerStations.removeFirst());
+            }
+            while (!lostImages.isEmpty())
+            {
+                receiver.onImageLost(lostImages.removeFirst());
+            }
+        }
+
+        @Override
+        public void onWork()
+        {
+        }
+
+        @Override
+        public void send()
+        {
+        }
+
+        @Override
+        public IdleStrategy idleStrategy()
+        {
+            return settings.idleStrategy();
+        }
+
+        @Override
+        public void wake()
+        {
+        }
+
+        @Override
+        public boolean isReadOnly()
+        {
+            return false;
+        }
+
+        @Override
+        public String keyProblems()
+        {
+            return null;
+        }
+
+        @Override
+        public boolean isClosed()
+        {
+            return false;
+        }
+
+        @Override
+        public void close()
+        {
+            if (null != station)
+            {
+                receiver.onPortLost();
+                world.clientNetwork().end(station);
+                station = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.ukehi.sim;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The network between clients and members: who listens where, and how the {@link Pipe}s between them behave. */
+final class ClientNetwork
+{
+    /** A sender believes for so long that a receiver is there which it no longer hears. */
+    final long staleNs;
+    final int datagramLength;
+    private final int bufferLength;
+    private final World world;
+    private final SimSettings settings;
+    private final SimRandom random;
+    private final Map<String, Station> stations = new HashMap<>();
+    /** Processes of another cluster, which hide the members whose addresses they have. */
+    private final Map<String, Station> strangers = new HashMap<>();
+    private int lastImage;
+
+    ClientNetwork(final World world, final SimRandom random)
+    {
+        this.world = world;
+        this.settings = world.settings();
+        this.random = random;
+        staleNs = random.between(10 * SimSettings.MS, 3_000 * SimSettings.MS);
+        datagramLength = random.between(128, 1376);
+        bufferLength = random.between(256, 256 + random.nextInt(random.nextBoolean() ? 2_000 : 64_000));
+    }
+
+    /** {@code ID=HOST:PORT} of members, as in a client's settings. */
+    static String endpoints(final int... ids)
+    {
+        return Arrays.stream(ids).mapToObj(id -> id + "=" + addressOf(id)).collect(Collectors.joining(","));
+    }
+
+    static String addressOf(final int id)
+    {
+        return "node" + id + ":9101";
+    }
+
+    static String channelOf(final String address)
+    {
+        return "aeron:udp?endpoint=" + address;
+    }
+
+    void listen(final Station station)
+    {
+        (null == station.host && 0 == station.nodeId ? strangers : stations).put(station.channel, station);
+    }
+
+    /** Nobody listens at the address of a station any more. */
+    void forget(final Station station)
+    {
+        stations.remove(station.channel, station);
+        strangers.remove(station.channel, station);
+    }
+
+    /** A process ends. What it has sent still arrives. */
+    void end(final Station station)
+    {
+        forget(station);
+        List.copyOf(station.outgoing).forEach(Pipe::close);
+    }
+
+    /** Who listens on a channel; null if nobody does. */
+    Station at(final String channel)
+    {
+        final Station stranger = strangers.isEmpty() ? null : strangers.get(channel);
+        return null == stranger ? stations.get(channel) : stranger;
+    }
+
+    /** @param channel may have parameters behind its endpoint. */
+    Pipe open(final Station from, final String channel, final int streamId)
+    {
+        final int end = channel.indexOf('|');
+        return new Pipe(this, from, channel, end < 0 ? channel : channel.substring(0, end), streamId, ++lastImage);
+    }
+
+    long timeNs()
+    {
+        return world.timeNs();
+    }
+
+    boolean isCut(final Station from, final Station to)
+    {
+        return from.isMoved || to.isMoved ||
+            (null == from.host ? to.host.isCutFrom(from.nodeId) : from.host.isCutFrom(to.nodeId));
+    }
+
+    long delayNs(final Station from, final Station to)
+    {
+        final long distanceNs = null == from.host ? to.host.distanceNs(from.nodeId) : from.host.distanceNs(to.nodeId);
+        return distanceNs +
+            (world.isHealed() ? settings.minDelayNs : random.between(settings.minDelayNs, settings.maxDelayNs));
+    }
+
+    /** Whether a pipe that holds so many bytes refuses a message. */
+    boolean pushesBack(final int length)
+    {
+        final boolean isFull = length >= bufferLength || !world.isHealed() && random.chance(settings.backPressureRate);
+        if (isFull)
+        {
+            world.hit(FaultKind.CONNECTION_FULL);
+        }
+        return isFull;
+    }
+
+    /** Whether a connection breaks with this message. */
+    boolean breaks()
+    {
+        final boolean breaks = !world.isHealed() && random.chance(settings.clientLossRate / 4);
+        if (breaks)
+        {
+            world.hit(FaultKind.CONNECTION_BROKEN);
+        }
+        return breaks;
+    }
+}

@@ -1,0 +1,149 @@
+package io.ukehi.sim;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.ukehi.codecs.client.CommandDecoder;
+import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConnectDecoder;
+import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.MessageHeaderEncoder;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.QueryReplyDecoder;
+import io.ukehi.codecs.client.RedirectDecoder;
+import io.ukehi.codecs.client.SubscribeDecoder;
+import io.ukehi.codecs.client.SubscribeEncoder;
+import io.ukehi.internal.aeron.MessageSeal;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Watches the messages of one client, to learn which call has which number in which session. It may also rewrite them
+ * as a released version sends them, and lower the credit of subscriptions, so that members send messages in parts.
+ */
+final class ClientWire
+{
+    /** Versions of the protocol in the releases. */
+    private static final int[] RELEASED = {1, 3, 5};
+
+    /** The credit with which a client begins each subscription. */
+    private static final int WINDOW_LENGTH = 256 * 1024;
+
+    private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int SESSION_KIND = 1;
+
+    final int version;
+    /** The session whose messages the client has asked for last. */
+    long subscribedSessionId;
+    /** Whether a member has told the present client the identity of its cluster. */
+    boolean hasHeardIdentity;
+    private final World world;
+    private final User user;
+    private final SimRandom random;
+    private final boolean isShortOfCredit;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final CommandRecordDecoder record = new CommandRecordDecoder();
+    private final MessageSeal seal = new MessageSeal();
+
+    ClientWire(final World world, final User user, final SimRandom random)
+    {
+        this.world = world;
+        this.user = user;
+        this.random = random;
+        version = random.nextInt(4) > 0 ? MessageHeaderDecoder.SCHEMA_VERSION : RELEASED[random.nextInt(3)];
+        isShortOfCredit = 0 == random.nextInt(3);
+    }
+
+    boolean isReleased()
+    {
+        return version < MessageHeaderDecoder.SCHEMA_VERSION;
+    }
+
+    boolean hasSubscriptions()
+    {
+        return version >= 3;
+    }
+
+    /** Returns the message that goes on the network. */
+    UnsafeBuffer onSent(final UnsafeBuffer sent)
+    {
+        UnsafeBuffer message = sent;
+        switch (header.wrap(sent, 0).templateId())
+        {
+            case CommandDecoder.TEMPLATE_ID -> onCommands(sent);
+            case SubscribeDecoder.TEMPLATE_ID -> onSubscribe(sent);
+            case ConnectDecoder.TEMPLATE_ID ->
+                message = version < ConnectDecoder.endpointCountSinceVersion() ? withoutEndpointCount(sent) : sent;
+            default ->
+            {
+            }
+        }
+        if (isReleased())
+        {
+            world.hit(FaultKind.RELEASED_CLIENT);
+            new MessageHeaderEncoder().wrap(message, 0).version(version);
+        }
+        if (isReleased() || SubscribeDecoder.TEMPLATE_ID == header.templateId())
+        {
+            seal.seal(message, 0, message.capacity());
+        }
+        return message;
+    }
+
+    private void onCommands(final UnsafeBuffer message)
+    {
+        final int idsLength = CommandRecordDecoder.BLOCK_LENGTH - CommandRecordDecoder.sessionIdEncodingOffset();
+        int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH;
+        while (at < message.capacity())
+        {
+            record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
+            final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
+            world.calls().onSent(user, record.sessionId(), record.sequence(), command);
+            at = BitUtil.align(record.limit() + command.length, Long.BYTES);
+        }
+    }
+
+    private void onSubscribe(final UnsafeBuffer message)
+    {
+        final SubscribeDecoder subscribe = new SubscribeDecoder().wrapAndApplyHeader(message, 0, header);
+        if (message.capacity() > subscribe.limit() && SESSION_KIND == message.getInt(subscribe.limit(), LITTLE_ENDIAN))
+        {
+            subscribedSessionId = message.getLong(subscribe.limit() + Long.BYTES, LITTLE_ENDIAN);
+        }
+        if (isShortOfCredit && subscribe.credit() >= WINDOW_LENGTH && !world.isHealed())
+        {
+            new SubscribeEncoder().wrap(message, HEADER_LENGTH)
+                .credit(subscribe.credit() - WINDOW_LENGTH + 1 + random.nextInt(600));
+        }
+    }
+
+    private static UnsafeBuffer withoutEndpointCount(final UnsafeBuffer connect)
+    {
+        final int kept = HEADER_LENGTH + ConnectDecoder.endpointCountEncodingOffset();
+        final int restOffset = HEADER_LENGTH + ConnectDecoder.BLOCK_LENGTH;
+        final UnsafeBuffer old = new UnsafeBuffer(new byte[kept + connect.capacity() - restOffset]);
+        old.putBytes(0, connect, 0, kept);
+        old.putBytes(kept, connect, restOffset, connect.capacity() - restOffset);
+        new MessageHeaderEncoder().wrap(old, 0).blockLength(ConnectDecoder.endpointCountEncodingOffset());
+        return old;
+    }
+
+    void onReceived(final DirectBuffer message)
+    {
+        switch (header.wrap(message, 0).templateId())
+        {
+            case ConnectReplyDecoder.TEMPLATE_ID ->
+                hasHeardIdentity |= 0 != new ConnectReplyDecoder().wrapAndApplyHeader(message, 0, header).identity();
+            case RedirectDecoder.TEMPLATE_ID ->
+                hasHeardIdentity |= 0 != new RedirectDecoder().wrapAndApplyHeader(message, 0, header).identity();
+            // A released client would take a later code for no answer, and ask again and again.
+            case QueryReplyDecoder.TEMPLATE_ID -> user.check(!isReleased() ||
+                new QueryReplyDecoder().wrapAndApplyHeader(message, 0, header).codeRaw() < QueryCode.FAILED.value(),
+                "a released client knows each code that it gets");
+            default ->
+            {
+            }
+        }
+    }
+}

@@ -1,0 +1,472 @@
+package io.ukehi.sim;
+
+import io.ukehi.check.History;
+import io.ukehi.client.Outcome;
+import io.ukehi.client.OutcomeUnknownException;
+import io.ukehi.client.QueryRejectedException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.LeaderLease;
+import io.ukehi.raft.ReadConsistency;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A user that makes the calls that wait: those of {@link KvClient} and {@link LeaderLease}, or {@code request} and
+ * {@code read} for a state machine of your own. The simulated world advances while such a call idles. The program is
+ * interrupted, reads after an unknown outcome as the manual advises, and has a watch whose listener misbehaves.
+ */
+final class Program extends User
+{
+    private static final ReadConsistency[] CONSISTENCIES =
+        {ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE, ReadConsistency.FOLLOWER, ReadConsistency.ANY_AGE};
+
+    /** Polls that find work without a pause, after which time must pass. */
+    private static final int MAX_BUSY_POLLS = 16;
+
+    private final Turns turns;
+    /** One of so many waits in a call ends with an interrupt. */
+    private final int interruptRarity;
+    private final Subscriber watcher;
+    /** Null if the program wants no lock. */
+    private final LockHolder holder;
+    /** Queries of {@code offerQuery}, whose answers may come during a call that waits. */
+    private final Map<Long, Read> reads = new HashMap<>();
+    /** Null between two clients. */
+    private UkehiClient client;
+    private KvClient store;
+    private boolean isClosing;
+    private boolean isInCall;
+    /** Whether the healthy cluster has committed a command of the present client. */
+    private boolean isProven;
+    private int busyPolls;
+    private String lastProblem = "";
+
+    Program(final World world, final int number, final boolean wantsLock, final SimRandom random)
+    {
+        super(world, number, random);
+        interruptRarity = 4 << random.nextInt(10);
+        turns = new Turns("simulated-user-" + number, this::run);
+        watcher = world.dialect().isKeyValue() && host.wire.hasSubscriptions() && random.nextInt(4) > 0 ?
+            Subscriber.ofWatch(this, WatchedTransaction.PREFIX + (random.nextBoolean() ? "" : "1")) : null;
+        holder = wantsLock ? world.users().newHolder(this) : null;
+    }
+
+    @Override
+    void act()
+    {
+        turns.give();
+    }
+
+    @Override
+    void stop()
+    {
+        turns.stop();
+    }
+
+    @Override
+    public void idle(final int workCount)
+    {
+        if (workCount > 0 && ++busyPolls < MAX_BUSY_POLLS)
+        {
+            return;
+        }
+        busyPolls = 0;
+        wakeAt(world.timeNs() + (workCount > 0 ? SimSettings.MS : tickNs));
+        turns.await();
+        if (isInCall && happens(interruptRarity))
+        {
+            world.hit(FaultKind.INTERRUPT);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void sleep(final long lengthNs)
+    {
+        rest(lengthNs);
+        turns.await();
+    }
+
+    private void run()
+    {
+        while (Phase.HEALTHY != phase)
+        {
+            open();
+            if (Phase.FAULTS == phase && world.timeNs() >= world.lullEndNs())
+            {
+                doSomething();
+            }
+            if (Phase.FAULTS == phase && random.chance(settings.absenceRate / 4))
+            {
+                sleep(longRestNs());
+            }
+            else if (happens(4))
+            {
+                // Messages for its listener wait for its next call.
+                sleep(random.nextLong(4 * tickNs));
+            }
+            else
+            {
+                pollFor(random.nextLong(2 * tickNs));
+            }
+            isClosing |= happens(200) && (null == holder || !holder.isWorking());
+        }
+        finish();
+    }
+
+    private void open()
+    {
+        if (isClosing && null != client)
+        {
+            close();
+        }
+        if (null == client)
+        {
+            client = random.nextBoolean() ? UkehiClient.open(context()) : UkehiClient.openForQueries(context());
+            store = new KvClient(client);
+            isClosing = false;
+            isProven = false;
+        }
+    }
+
+    private void close()
+    {
+        if (null != holder)
+        {
+            holder.onClosing();
+        }
+        client.close();
+        poll();
+        check(reads.isEmpty(), "a closed client ends all calls with its next poll");
+        if (null != watcher)
+        {
+            watcher.onClientClosed();
+        }
+        client = null;
+    }
+
+    private void pollFor(final long lengthNs)
+    {
+        final long endNs = world.timeNs() + lengthNs;
+        do
+        {
+            idle(poll());
+        }
+        while (world.timeNs() <= endNs);
+    }
+
+    private int poll()
+    {
+        try
+        {
+            return client.poll(this::onUnwantedReply, this::onQuery);
+        }
+        catch (final Throwable thrown)
+        {
+            rethrowUnplanned(thrown);
+            return 1;
+        }
+    }
+
+    private void onUnwantedReply(
+        final long correlationId,
+        final Outcome outcome,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        check(false, "a call that waits ends once");
+    }
+
+    private void onQuery(
+        final long correlationId,
+        final QueryCode code,
+        final int memberId,
+        final long index,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final Read read = reads.remove(correlationId);
+        check(null != read, "a query ends once");
+        if (QueryCode.ANSWERED == code)
+        {
+            onAnswer(read, index, decode(Calls.bytes(buffer, offset, length)));
+        }
+    }
+
+    private void doSomething()
+    {
+        final int choice = random.nextInt(10);
+        if (null != watcher && watcher.isToBeOpened())
+        {
+            watch();
+        }
+        else if (null != holder && choice < 6)
+        {
+            holder.act(store);
+        }
+        else if (world.dialect().isKeyValue() && 0 == random.nextInt(4))
+        {
+            final Call call = newTransaction();
+            command(call, () -> checkVersion(call, store.commit(call.transaction.transaction).version()));
+        }
+        else if (world.dialect().isKeyValue() && 0 == random.nextInt(20))
+        {
+            askFaultyQuery();
+        }
+        else if (world.dialect().hasQueries() && 0 == random.nextInt(3))
+        {
+            read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length)]);
+        }
+        else if (!write() && world.dialect().hasQueries() && !isClosing && Phase.FAULTS == phase)
+        {
+            read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length - 1)]);
+        }
+    }
+
+    private void watch()
+    {
+        commands(1, () -> watcher.watch(store));
+    }
+
+    private void checkVersion(final Call call, final long version)
+    {
+        check(0 == call.index || KvCodec.NO_VERSION == version || call.index == version,
+            "a call's result belongs to that call");
+    }
+
+    /** Returns whether the command was committed. */
+    private boolean write()
+    {
+        if (!world.dialect().isKeyValue())
+        {
+            final Call call = newCommand(0);
+            return command(call, () ->
+            {
+                final byte[] reply = client.request(call.command);
+                onCommitted(call, call.index, reply);
+            });
+        }
+        final Call call = newCommand(new int[]{History.PUT, History.DELETE, History.CAS}[random.nextInt(3)]);
+        return command(call, () ->
+        {
+            final boolean isDone = callStore(call);
+            if (0 != call.index)
+            {
+                check(isDone == (History.OK == (decode(call.reply) & 0xFF)), "a call's result belongs to that call");
+                onCommitted(call, call.index, call.reply);
+            }
+        });
+    }
+
+    /** Returns whether the store has done what the call says. */
+    private boolean callStore(final Call call)
+    {
+        final History history = world.workload().history();
+        final KvDialect dialect = (KvDialect)world.dialect();
+        final byte[] key = KvDialect.key(history.key(call.op));
+        final byte[] value = dialect.value(history.value(call.op));
+        if (History.PUT == history.kind(call.op))
+        {
+            checkVersion(call, store.put(key, value));
+            return true;
+        }
+        final long expected = history.expected(call.op);
+        return History.DELETE == history.kind(call.op) ? store.delete(key) :
+            store.cas(key, 0 == expected ? null : dialect.value(expected), value);
+    }
+
+    private boolean command(final Call call, final Runnable body)
+    {
+        return commands(List.of(call), body);
+    }
+
+    /** Makes a call that sends at most so many commands of the library's choice. Returns whether it has returned. */
+    boolean commands(final int count, final Runnable body)
+    {
+        return commands(Stream.generate(() -> new Call(Call.NO_OP, null)).limit(count).toList(), body);
+    }
+
+    /** Makes a call, and checks how it ends. Only a single command is known to be the one that has failed. */
+    private boolean commands(final List<Call> calls, final Runnable body)
+    {
+        final Call call = calls.getFirst();
+        final long shutOutBefore = client.stats().sessionsShutOut();
+        call.isHealthy = isProven && isHealthy();
+        unsent.addAll(calls);
+        final Throwable thrown = timed(2 * messageTimeoutNs * calls.size(), body);
+        final long shutOut = client.stats().sessionsShutOut() - shutOutBefore;
+        // The first may be a session from before the call.
+        check(shutOut <= 2, "one command opens one session, if the state machine closes each");
+        if (thrown instanceof OutcomeUnknownException)
+        {
+            calls.forEach(each -> each.sessionId = 0 == client.sessionId() ? -1 : client.sessionId());
+            onUnknown(call, shutOut > 0);
+            // A released client closes its session after a timeout.
+            isClosing |= host.wire.isReleased() && null == holder;
+            return false;
+        }
+        if (thrown instanceof UkehiClientException && 1 == calls.size())
+        {
+            onNotApplied(call);
+        }
+        // If a listener has thrown, the client has still waited for the outcome of a command that it has accepted.
+        unsent.removeAll(calls);
+        return null == thrown;
+    }
+
+    private void read(final ReadConsistency consistency)
+    {
+        final Read read = beginRead(ReadConsistency.ANY_AGE == consistency);
+        if (happens(8))
+        {
+            final Read beside = beginRead(true);
+            final long id = client.offerQuery(Consistency.STALE, Long.MAX_VALUE, UkehiClient.ANY_MEMBER,
+                new UnsafeBuffer(beside.query()), 0, beside.query().length);
+            check(id < 0 || null == reads.put(id, beside), "a correlation id is given once");
+        }
+        final Throwable thrown = timed(messageTimeoutNs, () ->
+        {
+            final long answer = world.dialect() instanceof KvDialect dialect ?
+                dialect.answerOf(store.consistency(consistency).get(KvDialect.key(read.key()))) :
+                decode(client.read(consistency, read.query()));
+            onAnswer(read, client.readIndex(), answer);
+        });
+        if (null != thrown && !(thrown instanceof UkehiClientException))
+        {
+            rethrowUnplanned(thrown);
+        }
+    }
+
+    private void askFaultyQuery()
+    {
+        final Throwable thrown = timed(messageTimeoutNs, () ->
+            client.read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length)], CheckedStore.FAULTY_QUERY));
+        check(null != thrown, "a query that throws has no answer");
+        if (thrown instanceof QueryRejectedException rejected && QueryCode.FAILED == rejected.code())
+        {
+            world.hit(FaultKind.QUERY_THROWS);
+            check(rejected.getMessage().contains(Planned.MESSAGE), "a caller learns why its query has failed");
+        }
+    }
+
+    /** Returns what a call has thrown, or null. */
+    private Throwable timed(final long timeoutNs, final Runnable body)
+    {
+        final long beganNs = world.timeNs();
+        Throwable thrown = null;
+        isInCall = true;
+        try
+        {
+            body.run();
+        }
+        catch (final UkehiClientException ex)
+        {
+            thrown = ex;
+            lastProblem = ex.getMessage();
+            say("gets " + ex.getClass().getSimpleName() + ": " + ex.getMessage().replace('\n', ' '));
+            check(!lastProblem.contains("not from a key-value store"), "a client reads only from its own cluster");
+        }
+        catch (final Throwable ex)
+        {
+            rethrowUnplanned(ex);
+            thrown = ex;
+        }
+        isInCall = false;
+        Thread.interrupted();
+        check(world.timeNs() - beganNs <= timeoutNs + 4 * tickNs, "every call ends within its timeouts");
+        return thrown;
+    }
+
+    @Override
+    void misbehave()
+    {
+        if (happens(4))
+        {
+            checkRefused(switch (random.nextInt(3))
+            {
+                case 0 -> () -> store.put("heard", "true");
+                case 1 -> () -> store.get("heard");
+                default -> () -> client.read(ReadConsistency.LINEARIZABLE, new byte[1]);
+            });
+        }
+        if (happens(200) && null == holder)
+        {
+            world.hit(FaultKind.LISTENER_CLOSES);
+            isClosing = true;
+            client.close();
+        }
+        mayThrow(20);
+    }
+
+    /** In the healthy cluster: some commands, also after a rest, and the rest of the watch. */
+    private void finish()
+    {
+        isClosing |= !isFitForLastCalls();
+        for (int left = random.between(2, 4); left > 0;)
+        {
+            open();
+            final long shutOutBefore = client.stats().sessionsShutOut();
+            isProven = write();
+            // A state machine of your own may close every session.
+            final boolean isShutOut = !world.dialect().isKeyValue() && client.stats().sessionsShutOut() > shutOutBefore;
+            left -= isProven || isShutOut ? 1 : 0;
+            sleep(isProven && world.users().isRestingAtLast() && random.nextBoolean() ? longRestNs() : tickNs);
+        }
+        if (null != holder && world.users().isRestingAtLast())
+        {
+            compete();
+        }
+        while (null != watcher && !watcher.hasAll() || !reads.isEmpty())
+        {
+            if (null != watcher && watcher.isToBeOpened())
+            {
+                watch();
+            }
+            pollFor(0);
+        }
+        close();
+        phase = Phase.DONE;
+    }
+
+    /** For longer than a session lives, each holder tries for the lock, and does not poll while it has it. */
+    private void compete()
+    {
+        final long endNs = world.timeNs() + settings.sessionLimits.timeoutNs() * 3 / 2;
+        while (world.timeNs() < endNs)
+        {
+            if (holder.act(store))
+            {
+                sleep(longRestNs());
+            }
+            pollFor(2 * tickNs);
+        }
+    }
+
+    @Override
+    boolean isQuiet()
+    {
+        return !isInCall;
+    }
+
+    @Override
+    public String toString()
+    {
+        return super.toString() + (null == client ? "" : ", " + client.state() + ", leader " + client.leaderId() +
+            ", session " + client.sessionId()) + (isInCall ? ", in a call" : "") + ", " + reads.size() +
+            " queries" + (null == watcher ? "" : ", " + watcher) + ", last problem: " + lastProblem;
+    }
+}

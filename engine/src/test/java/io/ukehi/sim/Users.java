@@ -1,0 +1,259 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.raft.Configuration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** The users of a world, the faults that strike their side of the network, and the other cluster. */
+final class Users
+{
+    private final World world;
+    private final SimSettings settings;
+    private final SimRandom random;
+    private final List<User> all = new ArrayList<>();
+    private final List<LockHolder> holders = new ArrayList<>();
+    /** By the index of an entry: whether the {@link Doorman} closes its session. */
+    private final Map<Long, Boolean> shutOut = new HashMap<>();
+    private final boolean hasDoorman;
+    private final boolean hasLock;
+    private final boolean isRestingAtLast;
+    /** Nodes that have been members: a bit for each, by its id. */
+    private long formerMembers;
+    /** As the last leader had them. */
+    private Configuration members;
+    private long identity;
+    private long maintenanceEndNs;
+    /** Null while there is none. */
+    private OtherCluster other;
+
+    Users(final World world, final SimRandom random)
+    {
+        this.world = world;
+        this.settings = world.settings();
+        this.random = random;
+        members = Configuration.ofVoters(IntStream.rangeClosed(1, settings.members).toArray());
+        formerMembers = (1L << settings.members + 1) - 2;
+        hasDoorman = 0 == random.nextInt(3);
+        hasLock = world.dialect().isKeyValue() && 0 == random.nextInt(4);
+        isRestingAtLast = 0 == random.nextInt(hasLock ? 2 : 6);
+    }
+
+    void start()
+    {
+        for (int i = 0; i < settings.senders; i++)
+        {
+            all.add(new Sender(world, all.size(), random.split(all.size())));
+        }
+        for (int i = hasLock ? 2 : random.nextInt(2); i > 0; i--)
+        {
+            all.add(new Program(world, all.size(), hasLock, random.split(all.size())));
+        }
+        all.add(new LogReader(world, all.size(), random.split(all.size())));
+        all.forEach(user -> user.wakeAt(random.nextLong(settings.electionMaxNs)));
+        planFault();
+    }
+
+    LockHolder newHolder(final Program program)
+    {
+        holders.add(new LockHolder(program, holders));
+        return holders.getLast();
+    }
+
+    void handle(final SimEvent event)
+    {
+        switch (event.kind)
+        {
+            case USER -> all.get(event.node).onWake(event.a);
+            case USER_FAULT -> strike();
+            default ->
+            {
+                if (null != other)
+                {
+                    other.onWake();
+                }
+            }
+        }
+    }
+
+    private void planFault()
+    {
+        world.queue().put(
+            SimEvent.Kind.USER_FAULT, world.timeNs() + 1 + random.nextLong(8 * settings.faultIntervalNs), 0, 0);
+    }
+
+    private void strike()
+    {
+        if (world.isHealed())
+        {
+            return;
+        }
+        final ClientHost host = all.get(random.nextInt(all.size())).host;
+        final long lengthNs = random.nextLong(1 + random.nextLong(3 * settings.sessionLimits.timeoutNs()));
+        switch (random.nextInt(8))
+        {
+            case 0 -> host.move();
+            case 1 -> host.loseDriver();
+            case 2 -> maintenanceEndNs = world.timeNs() + lengthNs;
+            case 3, 4, 5 ->
+            {
+                world.hit(FaultKind.CLIENT_CUT_OFF);
+                host.cut(random.nextBoolean() ? -1 : random.nextInt(), lengthNs);
+            }
+            default ->
+            {
+            }
+        }
+        reuseAddress();
+        planFault();
+    }
+
+    /** Another cluster takes the address of a removed member, which the manual allows if no client names that. */
+    private void reuseAddress()
+    {
+        for (int id = 1; id <= settings.size && null == other; id++)
+        {
+            final int place = id;
+            if (0 != (formerMembers >> id & 1) && !members.isMember(id) &&
+                all.stream().noneMatch(user -> user.reliesOn(place)))
+            {
+                world.hit(FaultKind.ADDRESS_REUSED);
+                world.say("another cluster has the address of node " + id);
+                other = new OtherCluster(
+                    world, id, random.nextInt(4) > 0 ? id : 1 + random.nextInt(settings.size), random.nextInt(4) > 0,
+                    random);
+            }
+        }
+    }
+
+    /** A leader has new members. One that comes back gets its address again. */
+    void onMembers(final Configuration configuration)
+    {
+        members = configuration;
+        Arrays.stream(configuration.members()).forEach(id -> formerMembers |= 1L << id);
+        if (null != other && configuration.isMember(other.placeId))
+        {
+            endOtherCluster();
+        }
+        if (!world.isHealed() && random.nextBoolean())
+        {
+            reuseAddress();
+        }
+    }
+
+    private void endOtherCluster()
+    {
+        if (null != other)
+        {
+            other.end();
+            other = null;
+        }
+    }
+
+    /** The members that an operator would name now. */
+    Configuration members()
+    {
+        final SimNode leader = world.leader();
+        if (null != leader && leader.raft().configuration() != members)
+        {
+            onMembers(leader.raft().configuration());
+        }
+        return members;
+    }
+
+    /** Endpoints for a client: all voters, or one. */
+    int[] someMembers(final SimRandom ofUser)
+    {
+        final int[] voters = members().voters();
+        // Where members change, clients mostly name the same one, so that the addresses of others can be given away.
+        final boolean isOne = settings.isChanging ? ofUser.nextInt(8) > 0 : 0 == ofUser.nextInt(4);
+        return !isOne ? voters : new int[]{voters[settings.isChanging ? 0 : ofUser.nextInt(voters.length)]};
+    }
+
+    /** Of the cluster; 0 before an operator can know it. */
+    long identity()
+    {
+        final SimNode leader = world.leader();
+        identity = 0 == identity && null != leader ? leader.raft().clusterIdentity() : identity;
+        return identity;
+    }
+
+    /** Whether the state machine closes the session of an entry. A holder of a lock could not know that in time. */
+    boolean shutsOut(final long index, final boolean isNew)
+    {
+        return hasDoorman && shutOut.computeIfAbsent(index, key ->
+        {
+            final boolean isSo = !world.isHealed() &&
+                (isNew ? world.timeNs() < maintenanceEndNs : !hasLock && 0 == random.nextInt(20));
+            if (isSo)
+            {
+                world.hit(FaultKind.SHUT_OUT);
+            }
+            return isSo;
+        });
+    }
+
+    /** Whether users rest between their last calls, which takes simulated time. */
+    boolean isRestingAtLast()
+    {
+        return isRestingAtLast;
+    }
+
+    /** The faults are over. Users begin nothing more. */
+    void end()
+    {
+        endOtherCluster();
+        all.forEach(user -> user.phase = User.Phase.QUIET);
+    }
+
+    boolean isQuiet()
+    {
+        for (final User user : all)
+        {
+            if (!user.isQuiet())
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The cluster is at rest. Each user makes its last calls, and closes its client. */
+    void finish()
+    {
+        all.forEach(user -> user.phase = User.Phase.HEALTHY);
+        if (0 != identity() && 0 == random.nextInt(4))
+        {
+            world.hit(FaultKind.OLD_SITE_ALIVE);
+            other = new OtherCluster(world, Visitor.OLD_SITE, Visitor.OLD_SITE, true, random);
+            all.add(new Visitor(world, all.size(), random.split(all.size())));
+            all.getLast().wakeAt(world.timeNs());
+        }
+    }
+
+    boolean areDone()
+    {
+        for (final User user : all)
+        {
+            if (User.Phase.DONE != user.phase)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void stop()
+    {
+        endOtherCluster();
+        all.forEach(User::stop);
+    }
+
+    List<User> all()
+    {
+        return all;
+    }
+}
