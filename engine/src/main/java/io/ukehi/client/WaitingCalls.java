@@ -99,7 +99,7 @@ final class WaitingCalls
     {
         if (Thread.currentThread().isInterrupted())
         {
-            throw new UkehiClientException("interrupted " + when + "; nothing was applied");
+            throw new UkehiClientException("interrupted " + when + "; this call has changed nothing");
         }
     }
 

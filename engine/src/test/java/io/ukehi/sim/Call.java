@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.kv.KvCommand;
+import java.util.Arrays;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,6 +20,9 @@ final class Call
     WatchedTransaction transaction;
     /** In which the client has accepted it; 0 while the user cannot know. */
     long sessionId;
+    /** False if the user cannot know whether the client has accepted it. */
+    boolean isAccepted = true;
+    boolean isSent;
     /** When the client must have ended it. */
     long dueNs;
     /** Whether the cluster was healthy when it began. */
@@ -38,7 +42,8 @@ final class Call
     /** Whether a command that is sent may be this call's. A call of the library need not have sent all it could. */
     boolean mayBe(final long ofSessionId, final byte[] sent)
     {
-        return (0 == sessionId || ofSessionId == sessionId) && (null != command ||
+        return (0 == sessionId || ofSessionId == sessionId) &&
+            (null != command ? isAccepted || Arrays.equals(command, sent) :
             LIBRARY_COMMANDS.contains(KvCommand.read(new UnsafeBuffer(sent), 0, sent.length).operation()));
     }
 }

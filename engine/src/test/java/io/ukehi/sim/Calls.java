@@ -29,6 +29,7 @@ final class Calls
         {
             final Call call = user.takeUnsent(sessionId, command);
             user.check(null != call, "a client sends only commands that it has accepted");
+            call.isSent = true;
             calls.add(call);
         }
         user.check(sequence <= calls.size(), "a client sends its commands in order");

@@ -11,6 +11,9 @@ import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.client.ReplyDecoder;
+import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.MessageSeal;
@@ -38,6 +41,9 @@ final class ClientWire
     long subscribedSessionId;
     /** Whether a member has told the present client the identity of its cluster. */
     boolean hasHeardIdentity;
+    /** Of the last command that the client has sent. */
+    private long sentClientId;
+    private long sentSessionId;
     private final World world;
     private final User user;
     private final SimRandom random;
@@ -94,11 +100,13 @@ final class ClientWire
     private void onCommands(final UnsafeBuffer message)
     {
         final int idsLength = CommandRecordDecoder.BLOCK_LENGTH - CommandRecordDecoder.sessionIdEncodingOffset();
+        sentClientId = new CommandDecoder().wrapAndApplyHeader(message, 0, header).clientId();
         int at = HEADER_LENGTH + CommandDecoder.BLOCK_LENGTH;
         while (at < message.capacity())
         {
             record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
             final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
+            sentSessionId = record.sessionId();
             world.calls().onSent(user, record.sessionId(), record.sequence(), command);
             at = BitUtil.align(record.limit() + command.length, Long.BYTES);
         }
@@ -129,6 +137,22 @@ final class ClientWire
         return old;
     }
 
+    /** Nobody who has applied the committed log has a session that a member calls lost. */
+    private void onReply(final DirectBuffer message)
+    {
+        final ReplyRecordDecoder first = new ReplyRecordDecoder().wrap(message, HEADER_LENGTH + header.blockLength(),
+            ReplyRecordDecoder.BLOCK_LENGTH, ReplyRecordDecoder.SCHEMA_VERSION);
+        if (ReplyCode.SESSION_LOST == first.code() && first.sequence() > 0 &&
+            sentClientId == new ReplyDecoder().wrapAndApplyHeader(message, 0, header).clientId())
+        {
+            for (final SimNode node : world.nodes())
+            {
+                user.check(!node.isUp() || node.replica().appliedIndex() < world.invariants().committedIndex() ||
+                    null == node.replica().sessions().get(sentSessionId), "a session that is called lost is no more");
+            }
+        }
+    }
+
     void onReceived(final DirectBuffer message)
     {
         switch (header.wrap(message, 0).templateId())
@@ -137,6 +161,7 @@ final class ClientWire
                 hasHeardIdentity |= 0 != new ConnectReplyDecoder().wrapAndApplyHeader(message, 0, header).identity();
             case RedirectDecoder.TEMPLATE_ID ->
                 hasHeardIdentity |= 0 != new RedirectDecoder().wrapAndApplyHeader(message, 0, header).identity();
+            case ReplyDecoder.TEMPLATE_ID -> onReply(message);
             // A released client would take a later code for no answer, and ask again and again.
             case QueryReplyDecoder.TEMPLATE_ID -> user.check(!isReleased() ||
                 new QueryReplyDecoder().wrapAndApplyHeader(message, 0, header).codeRaw() < QueryCode.FAILED.value(),

@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.check.LinearizabilityChecker;
+import java.util.function.BooleanSupplier;
 
 /** What has to be so at the end, when all faults are over. */
 final class LastChecks
@@ -56,15 +57,8 @@ final class LastChecks
         final int elections = settings.isChanging ? 120 : 60;
         final long patienceNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
             4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_PATIENCE_NS;
-        final long deadlineNs = world.timeNs() + patienceNs;
-        while (!world.workload().isQuiet() || !world.readers().isQuiet() || !world.users().isQuiet() || !isConverged())
-        {
-            if (world.timeNs() > deadlineNs)
-            {
-                throw new Violation("liveness: without faults the cluster comes to rest");
-            }
-            world.step();
-        }
+        await(() -> world.workload().isQuiet() && world.readers().isQuiet() && world.users().isQuiet() && isConverged(),
+            world.timeNs() + patienceNs, "the cluster comes to rest");
         if (settings.hasTermsForSessions())
         {
             checkUsers(patienceNs);
@@ -81,16 +75,8 @@ final class LastChecks
         }
         world.workload().readLast();
         world.readers().readLast();
-        final long readDeadlineNs = world.timeNs() + patienceNs + 2 * world.longCommands().allNs();
-        while (!world.workload().hasReadLast() || !world.readers().hasReadLast() ||
-            (isPunctual && !isConverged()))
-        {
-            if (world.timeNs() > readDeadlineNs)
-            {
-                throw new Violation("liveness: without faults commands are taken");
-            }
-            world.step();
-        }
+        await(() -> world.workload().hasReadLast() && world.readers().hasReadLast() && (!isPunctual || isConverged()),
+            world.timeNs() + patienceNs + 2 * world.longCommands().allNs(), "commands are taken");
         if (isPunctual)
         {
             world.longCommands().check();
@@ -106,11 +92,18 @@ final class LastChecks
     {
         world.users().finish();
         final long deadlineNs = world.timeNs() + 2 * patienceNs;
-        while (!world.users().areDone() || !isConverged())
+        await(world.users()::areDone, deadlineNs, "every user gets its replies and messages");
+        targetIndex = 0;
+        await(this::isConverged, deadlineNs, "the cluster comes to rest after the users have left");
+    }
+
+    private void await(final BooleanSupplier isSo, final long deadlineNs, final String what)
+    {
+        while (!isSo.getAsBoolean())
         {
             if (world.timeNs() > deadlineNs)
             {
-                throw new Violation("liveness: without faults every user gets its replies and messages");
+                throw new Violation("liveness: without faults " + what);
             }
             world.step();
         }

@@ -5,6 +5,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.service.ClientReplies;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
@@ -119,6 +120,13 @@ final class NodeListener extends ClientReplies
         {
             super.onQuery(sessionId, correlationId, code, index, reply, offset, length);
         }
+    }
+
+    @Override
+    public void onSessionOpened(final long clientId, final SessionState session)
+    {
+        Violation.check(null == session || clientId == session.clientId(), "a session is its client's", node.id(), 0);
+        super.onSessionOpened(clientId, session);
     }
 
     @Override

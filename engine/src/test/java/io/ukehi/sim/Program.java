@@ -244,7 +244,8 @@ final class Program extends User
 
     private void checkVersion(final Call call, final long version)
     {
-        check(0 == call.index || KvCodec.NO_VERSION == version || call.index == version,
+        check(version <= world.invariants().committedIndex() &&
+            (0 == call.index || KvCodec.NO_VERSION == version || call.index == version),
             "a call's result belongs to that call");
     }
 
@@ -311,7 +312,13 @@ final class Program extends User
         final long shutOut = client.stats().sessionsShutOut() - shutOutBefore;
         // The first may be a session from before the call.
         check(shutOut <= 2, "one command opens one session, if the state machine closes each");
-        if (thrown instanceof OutcomeUnknownException)
+        if (thrown instanceof Planned)
+        {
+            // A listener's exception hides whether the client has accepted the command, and whether it has timed out.
+            call.isAccepted = false;
+            call.isHealthy = false;
+        }
+        if (thrown instanceof OutcomeUnknownException || thrown instanceof Planned)
         {
             calls.forEach(each -> each.sessionId = 0 == client.sessionId() ? -1 : client.sessionId());
             onUnknown(call, shutOut > 0);
@@ -323,12 +330,13 @@ final class Program extends User
         {
             onNotApplied(call);
         }
-        // If a listener has thrown, the client has still waited for the outcome of a command that it has accepted.
+        check(null != thrown || null == call.command || call.isSent, "a call's result belongs to that call");
         unsent.removeAll(calls);
         return null == thrown;
     }
 
-    private void read(final ReadConsistency consistency)
+    /** Returns whether the read was answered, or the state machine answers none. */
+    private boolean read(final ReadConsistency consistency)
     {
         final Read read = beginRead(ReadConsistency.ANY_AGE == consistency);
         if (happens(8))
@@ -345,22 +353,26 @@ final class Program extends User
                 decode(client.read(consistency, read.query()));
             onAnswer(read, client.readIndex(), answer);
         });
-        if (null != thrown && !(thrown instanceof UkehiClientException))
-        {
-            rethrowUnplanned(thrown);
-        }
+        return null == thrown ||
+            thrown instanceof QueryRejectedException rejected && QueryCode.REJECTED_UNSUPPORTED == rejected.code();
     }
 
-    private void askFaultyQuery()
+    /** Returns whether the caller has learned that the query fails. */
+    private boolean askFaultyQuery()
     {
+        final long beganNs = world.timeNs();
         final Throwable thrown = timed(messageTimeoutNs, () ->
             client.read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length)], CheckedStore.FAULTY_QUERY));
         check(null != thrown, "a query that throws has no answer");
-        if (thrown instanceof QueryRejectedException rejected && QueryCode.FAILED == rejected.code())
+        final QueryCode code = host.wire.isReleased() ? QueryCode.REJECTED_UNSUPPORTED : QueryCode.FAILED;
+        if (thrown instanceof QueryRejectedException rejected && code == rejected.code())
         {
             world.hit(FaultKind.QUERY_THROWS);
-            check(rejected.getMessage().contains(Planned.MESSAGE), "a caller learns why its query has failed");
+            check(host.wire.isReleased() || rejected.getMessage().contains(Planned.MESSAGE),
+                "a caller learns why its query has failed");
+            return world.timeNs() - beganNs < messageTimeoutNs;
         }
+        return false;
     }
 
     /** Returns what a call has thrown, or null. */
@@ -425,6 +437,11 @@ final class Program extends User
             final boolean isShutOut = !world.dialect().isKeyValue() && client.stats().sessionsShutOut() > shutOutBefore;
             left -= isProven || isShutOut ? 1 : 0;
             sleep(isProven && world.users().isRestingAtLast() && random.nextBoolean() ? longRestNs() : tickNs);
+        }
+        while (world.dialect().hasQueries() && !read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length)]) ||
+            world.dialect().isKeyValue() && !askFaultyQuery())
+        {
+            sleep(tickNs);
         }
         if (null != holder && world.users().isRestingAtLast())
         {
