@@ -109,7 +109,7 @@ final class Agreement
             throw new Refusal();
         }
         readOffer();
-        final Partner partner = keyring.admit(chain, otherProcess, keyId, secret);
+        final Partner partner = keyring.admit(chain, otherProcess, keyId, secret).partner();
         keyring.sealWith(partner, sealingKey);
         partner.grantedRole = Role.values()[role - 1];
         socket.getOutputStream().write(DONE);
@@ -121,24 +121,23 @@ final class Agreement
     private void answer() throws IOException, GeneralSecurityException
     {
         readOffer();
-        final Partner partner;
-        final Role role;
+        final Keyring.Admission admission;
         try
         {
-            role = keyring.credentials.admit(chain, Instant.now()).role();
-            partner = keyring.admit(chain, otherProcess, keyId, secret);
+            admission = keyring.admit(chain, otherProcess, keyId, secret);
         }
         catch (final GeneralSecurityException ex)
         {
             socket.getOutputStream().write(REFUSED);
             throw ex;
         }
+        final Partner partner = admission.partner();
         if (null == partner.sealingKey)
         {
             // Its first datagram may come before its last byte here.
             keyring.sealWith(partner, sealingKey);
         }
-        sendOffer((byte)(role.ordinal() + 1));
+        sendOffer((byte)(admission.role().ordinal() + 1));
         if (DONE == in.read())
         {
             keyring.sealWith(partner, sealingKey);

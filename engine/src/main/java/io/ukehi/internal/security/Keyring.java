@@ -45,6 +45,11 @@ public final class Keyring implements AutoCloseable
     /** Strangers can cause warnings, so there are at most so many in a minute. */
     private static final int MAX_WARNINGS = 32;
 
+    /** @param role with which the partner was admitted. Its present identity may already be another, or none. */
+    record Admission(Partner partner, ClientIdentity.Role role)
+    {
+    }
+
     final SecureRandom random = new SecureRandom();
     final long process = random.nextLong();
     final long renewalNs;
@@ -155,7 +160,7 @@ public final class Keyring implements AutoCloseable
      * Admits a process, and opens its datagrams with a new key. The check is under the lock, so that an agreement which
      * began with older files cannot bring back a process that the present ones refuse.
      */
-    synchronized Partner admit(
+    synchronized Admission admit(
         final List<X509Certificate> chain, final long otherProcess, final int keyId, final byte[] secret)
         throws GeneralSecurityException
     {
@@ -185,7 +190,7 @@ public final class Keyring implements AutoCloseable
         partner.identity = identity;
         partner.isInDoubt = false;
         publishKeys();
-        return partner;
+        return new Admission(partner, identity.role());
     }
 
     private Partner add(final ClientIdentity identity, final long otherProcess)
