@@ -173,8 +173,8 @@ final class Follower
      * Section 5.3, rules 3 and 4 of AppendEntries: removes the first different entry and all after it, and appends new
      * ones.
      *
-     * @return the last entry of the message that is in the log now; -1 if the message breaks a rule, or the log is
-     * forked.
+     * @return the last entry of the message that is in the log now; {@link #verifiedIndex} if the entry of a
+     * recovery was given up; -1 if the message breaks a rule, or the log is forked.
      */
     private long append(final long prevIndex)
     {
@@ -215,7 +215,8 @@ final class Follower
         if (isOfRecovery(index))
         {
             state.truncateFrom(index);
-            return index - 1;
+            // The entry before may be the one that differs. The leader's repetition is compared with it.
+            return verifiedIndex;
         }
         onFork(index);
         return -1;
@@ -224,7 +225,7 @@ final class Follower
     /**
      * Whether an entry is the one that an operator's recovery of the quorum has appended here, and no leader has
      * confirmed. If the recovery was repeated with fewer voters, the leader may still have the first one's entry, with
-     * the same index and term. Both follow the same entry, since that one's term decides theirs.
+     * the same index and term.
      */
     private boolean isOfRecovery(final long index)
     {

@@ -128,6 +128,11 @@ class ForkTest
     /** Entry 2 of the leader has the index and the term of this node's, and another content. */
     private void hearLeaderWithAnotherSecondEntry(final long term, final int fromIndex)
     {
+        hearLeaderWithAnotherSecondEntry(term, fromIndex, 0);
+    }
+
+    private void hearLeaderWithAnotherSecondEntry(final long term, final int fromIndex, final long commitIndex)
+    {
         final InMemoryLog other = new InMemoryLog();
         SoloRaft.write(other, 1);
         other.append(EntryType.COMMAND, term, FencingToken.of(term, 2), 0, new UnsafeBuffer(new byte[1]), 0, 1);
@@ -136,7 +141,8 @@ class ForkTest
         other.read(fromIndex, 3, Integer.MAX_VALUE, cursor);
         final byte[] frames = new byte[cursor.length()];
         cursor.buffer().getBytes(cursor.offset(), frames);
-        solo.raft.step(append(2, term + 1, 4 - fromIndex, fromIndex - 1, other.termAt(fromIndex - 1), 0, frames));
+        solo.raft.step(
+            append(2, term + 1, 4 - fromIndex, fromIndex - 1, other.termAt(fromIndex - 1), commitIndex, frames));
         solo.cycle();
     }
 
@@ -162,5 +168,22 @@ class ForkTest
         hearLeaderWithAnotherSecondEntry(term, 3);
         assertEquals(List.of(1L, term), solo.terms());
         assertEquals(AckKind.FORKED, solo.sender.last(PeerMessage.Ack.class).kind());
+    }
+
+    @Test
+    void shouldCommitNothingUncomparedWhenItGivesUpTheEntryOfARecovery()
+    {
+        final long term = 1 + (1 << 20);
+        solo.log.append(EntryType.COMMAND, 1, FencingToken.of(1, 1), 0, new UnsafeBuffer(new byte[3]), 0, 3);
+        solo.holding(term).start(new InMemoryCluster());
+
+        hearLeaderWithAnotherSecondEntry(term, 3, 3);
+        assertEquals(List.of(1L), solo.terms());
+        assertEquals(0, solo.raft.commitIndex());
+        assertEquals(0, solo.sender.last(PeerMessage.Ack.class).matchIndex());
+
+        hearLeaderWithAnotherSecondEntry(term, 2, 3);
+        assertEquals(AckKind.FORKED, solo.sender.last(PeerMessage.Ack.class).kind());
+        assertEquals(0, solo.raft.commitIndex());
     }
 }
