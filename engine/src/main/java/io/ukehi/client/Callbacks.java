@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +25,7 @@ import org.agrona.ErrorHandler;
  * </ul>
  * The threads are platform threads, because JDK 21 lets a few virtual ones that wait in a monitor stop all others. Only
  * those beyond a limit are virtual. Their calls keep their room until the callbacks return, which limits them too.
+ * If the system gives no thread of either kind, the tasks wait, and each check tries again.
  * <p>
  * The client's thread calls all methods but {@link #isCurrentThread}.
  */
@@ -56,7 +58,8 @@ final class Callbacks
     private final IntConsumer room;
     private final long patienceNs;
     private final int platformLimit;
-    /** Null before the first task. */
+    private final ThreadFactory virtualThreads;
+    /** Null before the first task, and until a thread could be started for it. */
     private Thread worker;
     private Task watched;
     private long checkedNs = System.nanoTime();
@@ -68,6 +71,19 @@ final class Callbacks
     /** @param room frees the room of a call with a length. */
     Callbacks(final ErrorHandler errors, final IntConsumer room, final long messageTimeoutNs, final int platformLimit)
     {
+        this(errors, room, messageTimeoutNs, platformLimit,
+            body -> Thread.ofVirtual().name(THREAD_NAME).unstarted(body));
+    }
+
+    /** @param virtualThreads makes the threads beyond the limit. */
+    Callbacks(
+        final ErrorHandler errors,
+        final IntConsumer room,
+        final long messageTimeoutNs,
+        final int platformLimit,
+        final ThreadFactory virtualThreads)
+    {
+        this.virtualThreads = virtualThreads;
         this.errors = errors;
         this.room = room;
         this.platformLimit = platformLimit;
@@ -97,6 +113,12 @@ final class Callbacks
         {
             return;
         }
+        if (null == worker)
+        {
+            checkedNs = nowNs;
+            worker = tasks.isEmpty() ? null : start(this::work);
+            return;
+        }
         final long stepNs = Math.min(nowNs - checkedNs, MAX_STEP_NS);
         final Task task = running.get();
         final Task next = tasks.peek();
@@ -113,12 +135,29 @@ final class Callbacks
             report("callbacks have delayed the client's other futures by " + TimeUnit.NANOSECONDS.toMillis(waitedNs) +
                 " ms, so these complete in any order. The latest callback is at this place", place);
         }
+        else if (!addHelper() && null == task && null == next)
+        {
+            // The worker has nothing to do, and may be the only thread that the late tasks will get.
+            add(NO_CALL, this::helpAsWorker);
+        }
         if (blockedNs >= BLOCKED_NS && running.compareAndSet(task, null))
         {
-            final StackTraceElement[] place = worker.getStackTrace();
-            worker = start(this::work);
-            report("a callback has blocked the client's other futures for a second, at this place", place);
+            replaceWorker(task);
         }
+    }
+
+    private void replaceWorker(final Task blocked)
+    {
+        final StackTraceElement[] place = worker.getStackTrace();
+        final Thread successor = start(this::work);
+        if (null == successor)
+        {
+            // If the worker has left meanwhile, its task still looks blocked, so the next check tries again too.
+            running.set(blocked);
+            return;
+        }
+        worker = successor;
+        report("a callback has blocked the client's other futures for a second, at this place", place);
     }
 
     private void report(final String what, final StackTraceElement[] place)
@@ -153,13 +192,19 @@ final class Callbacks
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         spread();
-        while (helperCount.get() > 0 && System.nanoTime() - startNs < 2 * BLOCKED_NS)
+        while ((!late.isEmpty() || helperCount.get() > 0) && System.nanoTime() - startNs < 2 * BLOCKED_NS)
         {
+            addHelper();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         isFinished = true;
         // Wakes a worker that waits for a task.
         add(NO_CALL, () -> {});
+        if (null == worker)
+        {
+            // No other thread will end these futures.
+            runLate();
+        }
     }
 
     private void work()
@@ -179,21 +224,45 @@ final class Callbacks
                 // A callback has left the flag set. The other futures must still end.
             }
         }
+        if (isFinished)
+        {
+            // Nobody tries any more to start a helper.
+            helpAsWorker();
+        }
     }
 
-    /** Any thread. */
-    private void addHelper()
+    /** Any thread. Returns false if a helper is needed and cannot be started. */
+    private boolean addHelper()
     {
         if (!late.isEmpty() && isHelperStarting.compareAndSet(false, true))
         {
             helperCount.incrementAndGet();
-            start(this::help);
+            if (null == start(this::help))
+            {
+                helperCount.decrementAndGet();
+                isHelperStarting.set(false);
+                return false;
+            }
         }
+        return true;
     }
 
     private void help()
     {
         isHelperStarting.set(false);
+        runLate();
+        helperCount.decrementAndGet();
+    }
+
+    private void helpAsWorker()
+    {
+        helperCount.incrementAndGet();
+        runLate();
+        helperCount.decrementAndGet();
+    }
+
+    private void runLate()
+    {
         for (Task task = late.poll(); null != task; task = late.poll())
         {
             addHelper();
@@ -201,7 +270,6 @@ final class Callbacks
             // The next callback must not find a flag that this one has left set.
             Thread.interrupted();
         }
-        helperCount.decrementAndGet();
     }
 
     private void run(final Task task)
@@ -227,7 +295,7 @@ final class Callbacks
         }
     }
 
-    /** Any thread. */
+    /** Any thread. Returns null if the system gives no thread; the body then never runs. */
     private Thread start(final Runnable body)
     {
         final Runnable owned = () ->
@@ -252,6 +320,30 @@ final class Callbacks
             // The system allows this process fewer threads than the limit.
         }
         platformCount.decrementAndGet();
-        return Thread.ofVirtual().name(THREAD_NAME).start(owned);
+        return startVirtual(owned);
+    }
+
+    private Thread startVirtual(final Runnable body)
+    {
+        // A start that throws may have queued the thread already, which then runs when a carrier is free.
+        final AtomicBoolean isSettled = new AtomicBoolean();
+        Thread thread = null;
+        try
+        {
+            thread = virtualThreads.newThread(() ->
+            {
+                if (isSettled.compareAndSet(false, true))
+                {
+                    body.run();
+                }
+            });
+            thread.start();
+            return thread;
+        }
+        catch (final OutOfMemoryError | LinkageError ignore)
+        {
+            // The scheduler needs platform threads too, the first ones while its classes are initialized.
+            return isSettled.compareAndSet(false, true) ? null : thread;
+        }
     }
 }

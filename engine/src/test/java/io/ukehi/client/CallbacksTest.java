@@ -24,6 +24,7 @@ class CallbacksTest
     private final Semaphore gate = new Semaphore(0);
     private Callbacks callbacks;
     private long nowNs;
+    private volatile Error shortage;
 
     private void open(final int timeoutS, final int platformLimit)
     {
@@ -31,9 +32,26 @@ class CallbacksTest
         nowNs = System.nanoTime();
     }
 
+    /** The threads beyond the limit cannot start while there is a {@link #shortage}. */
+    private void openWithShortage(final int timeoutS, final int platformLimit, final Error error)
+    {
+        shortage = error;
+        callbacks = new Callbacks(reports::add, freed::addAndGet, SECONDS.toNanos(timeoutS), platformLimit, body ->
+        {
+            final Error present = shortage;
+            if (null != present)
+            {
+                throw present;
+            }
+            return Thread.ofVirtual().unstarted(body);
+        });
+        nowNs = System.nanoTime();
+    }
+
     @AfterEach
     void close()
     {
+        shortage = null;
         gate.release(10_000);
         callbacks.finish();
     }
@@ -158,5 +176,75 @@ class CallbacksTest
         assertEquals(8, freed.get());
         gate.release(100);
         await(() -> 100 == freed.get());
+    }
+
+    @Test
+    void shouldStartTheFirstWorkerLaterWhenNoThreadCanStart()
+    {
+        openWithShortage(1, 0, new OutOfMemoryError("no thread"));
+        IntStream.range(0, 3).forEach(number -> callbacks.add(1, () -> begun.add(number)));
+        pass(100);
+
+        shortage = null;
+        pass(10);
+
+        awaitInOrder(3);
+    }
+
+    @Test
+    void shouldEndTheFuturesAtTheEndWhenNoThreadHasEverStarted()
+    {
+        openWithShortage(1, 0, new NoClassDefFoundError("no scheduler"));
+        callbacks.add(1, () -> begun.add(0));
+        pass(1_100);
+
+        callbacks.finish();
+
+        assertEquals(List.of(0), begun);
+    }
+
+    @Test
+    void shouldReplaceABlockedWorkerLaterWhenNoThreadCanStart()
+    {
+        openWithShortage(30, 1, new NoClassDefFoundError("no scheduler"));
+        add(1, gate::acquireUninterruptibly);
+        callbacks.add(1, () -> begun.add(1));
+        pass(1_100);
+
+        shortage = null;
+        pass(10);
+
+        awaitInOrder(2);
+        assertEquals(1, reports.size());
+    }
+
+    @Test
+    void shouldStartHelpersLaterWhenNoThreadCanStart()
+    {
+        openWithShortage(1, 2, new NoClassDefFoundError("no scheduler"));
+        add(10, gate::acquireUninterruptibly);
+        pass(500);
+        await(() -> 2 == begun.size());
+
+        shortage = null;
+        pass(10);
+
+        await(() -> 10 == begun.size());
+    }
+
+    @Test
+    void shouldLetTheWorkerRunLateTasksWhenNoHelperEverStarts()
+    {
+        openWithShortage(1, 1, new NoClassDefFoundError("no scheduler"));
+        add(10, gate::acquireUninterruptibly);
+        pass(1_100);
+
+        gate.release(10);
+
+        await(() ->
+        {
+            pass(10);
+            return 10 == begun.size();
+        });
     }
 }
