@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -65,6 +66,8 @@ public final class Keyring implements AutoCloseable
     private final ErrorHandler errors;
     private final Map<Long, Partner> partners = new ConcurrentHashMap<>();
     private final Set<String> recentWarnings = ConcurrentHashMap.newKeySet();
+    /** Who loses which rights in the present look at all partners. Under the lock. */
+    private final Set<String> losses = new TreeSet<>();
     /** Replaced as a whole. */
     private volatile Int2ObjectHashMap<DatagramKey.Opening> keys = new Int2ObjectHashMap<>();
     private long partnerCount;
@@ -125,7 +128,26 @@ public final class Keyring implements AutoCloseable
     /** Reports a text at most once a minute. Any thread. */
     public void warn(final String text)
     {
-        if (!timer.isShutdown() && recentWarnings.size() < MAX_WARNINGS && recentWarnings.add(text))
+        if (recentWarnings.size() < MAX_WARNINGS && recentWarnings.add(text))
+        {
+            report(text);
+        }
+    }
+
+    /** A loss is noticed only once, and no stranger can cause one, so the limit of {@link #warn} must not hide it. */
+    private void reportLosses()
+    {
+        if (!losses.isEmpty())
+        {
+            final String text = String.join("; ", losses);
+            losses.clear();
+            report(text);
+        }
+    }
+
+    private void report(final String text)
+    {
+        if (!timer.isShutdown())
         {
             // The text may quote a stranger's certificate.
             errors.onError(new SecurityWarning(text.replaceAll("\\p{Cntrl}", "?")));
@@ -266,6 +288,7 @@ public final class Keyring implements AutoCloseable
         {
             publishKeys();
         }
+        reportLosses();
     }
 
     /** Members keep each other's keys, so that a forgotten renewal does not stop the cluster at once. */
@@ -298,7 +321,7 @@ public final class Keyring implements AutoCloseable
         {
             if (isMember() && key == key.sender.newestOpeningKey && System.nanoTime() - key.usedNs < IN_USE_NS)
             {
-                warn("the connections of '" + key.sender.name + "' end, because " + ex.getMessage());
+                losses.add("the connections of '" + key.sender.name + "' end, because " + ex.getMessage());
             }
             return true;
         }
@@ -362,6 +385,7 @@ public final class Keyring implements AutoCloseable
         }
         publishKeys();
         round.incrementAndGet();
+        reportLosses();
     }
 
     private void changeRole(final Partner partner, final ClientIdentity identity)
@@ -370,7 +394,7 @@ public final class Keyring implements AutoCloseable
         partner.identity = identity;
         if (isMember() && !identity.role().includes(before))
         {
-            warn("the role of '" + partner.name + "' is lowered from " + before + " to " + identity.role() +
+            losses.add("the role of '" + partner.name + "' is lowered from " + before + " to " + identity.role() +
                 " by the file " + Credentials.ROLES_FILE);
             if (!identity.role().includes(ClientIdentity.Role.WRITE))
             {
