@@ -39,6 +39,7 @@ public final class KeyLink
     private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
     private long failingSinceNs;
     private boolean isFailing;
+    private boolean hasAsked;
 
     /**
      * @param isPlainAllowed whether to give up a silent member that gives no keys, since it may now be without any.
@@ -76,6 +77,11 @@ public final class KeyLink
             agreedRound != keyring.round.get())
         {
             isAsking = true;
+            if (!hasAsked && !keyring.isMember())
+            {
+                keyring.rights.onFirstAttempt(this);
+            }
+            hasAsked = true;
             try
             {
                 keyring.workers.execute(() -> ask(address, nowNs));
@@ -154,6 +160,11 @@ public final class KeyLink
             else
             {
                 keyring.rights.onGone(this);
+                if (!keyring.isMember())
+                {
+                    // The member may come back with its old keys, and only an agreement brings its answer back.
+                    agreedRound = keyring.round.get() - 1;
+                }
             }
         }
         final boolean isLasting = isConnected && !Agreement.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS;

@@ -4,32 +4,45 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
  * What the members have granted a client in their latest agreements. Each member has its own file of roles, and a
  * client cannot know here which of them leads. So it loses a right only when no member that answers grants it. The
- * keyring's threads report, and the client's thread asks.
+ * keyring's threads and the driver's thread report, and the client's thread asks.
  */
 public final class Rights
 {
     private static final long RECENT_NS = SECONDS.toNanos(1);
+    /** A member that is down may let an attempt hang for seconds, and a reader must not wait so long for its role. */
+    private static final long PENDING_NS = SECONDS.toNanos(1);
 
     /** @param role null for a refusal. */
     private record Answer(Role role, String text, long timeNs)
     {
     }
 
-    /** @param refusal null unless all refuse. */
-    private record Limit(String refusal, long oldestNs)
+    /**
+     * @param refusal   null unless all refuse.
+     * @param decidedNs from when it holds. Until then the first answer of another member may lift it.
+     */
+    private record Limit(String refusal, long oldestNs, long decidedNs)
     {
+        boolean isDecided()
+        {
+            return System.nanoTime() - decidedNs >= 0;
+        }
     }
 
     private final Map<KeyLink, Answer> answers = new HashMap<>();
+    /** The links that are in their first attempt. */
+    private final Set<KeyLink> pending = new HashSet<>();
     private final AtomicInteger round;
     private boolean wasAdmitted;
     private boolean wasWriter;
@@ -41,6 +54,15 @@ public final class Rights
     Rights(final AtomicInteger round)
     {
         this.round = round;
+    }
+
+    /** The quickest member must not decide alone. A limit that already holds stays until the link has an answer. */
+    synchronized void onFirstAttempt(final KeyLink link)
+    {
+        if (!link.isClosed)
+        {
+            pending.add(link);
+        }
     }
 
     /** @param member its address, for people. */
@@ -59,11 +81,16 @@ public final class Rights
         {
             put(link, new Answer(null, problem, System.nanoTime()));
         }
+        else
+        {
+            pending.remove(link);
+        }
     }
 
     /** The member is down, or this process no longer sends to it. */
     synchronized void onGone(final KeyLink link)
     {
+        pending.remove(link);
         answers.remove(link);
         sumUp();
     }
@@ -72,6 +99,7 @@ public final class Rights
     {
         if (!link.isClosed)
         {
+            pending.remove(link);
             answers.put(link, answer);
             sumUp();
         }
@@ -86,8 +114,10 @@ public final class Rights
             return;
         }
         final long nowNs = System.nanoTime();
+        final long latestNs = null == limit ? nowNs + PENDING_NS : limit.decidedNs;
         limit = new Limit(granted.isEmpty() ? linesOf(null) : null,
-            nowNs - granted.stream().mapToLong(answer -> nowNs - answer.timeNs).max().orElse(0));
+            nowNs - granted.stream().mapToLong(answer -> nowNs - answer.timeNs).max().orElse(0),
+            pending.isEmpty() ? nowNs : latestNs);
     }
 
     private String linesOf(final Role role)
@@ -106,7 +136,7 @@ public final class Rights
     public String refusal()
     {
         final Limit present = limit;
-        return null == present ? null : present.refusal;
+        return null == present || !present.isDecided() ? null : present.refusal;
     }
 
     /**
@@ -117,7 +147,7 @@ public final class Rights
     public boolean isReadOnly()
     {
         final Limit present = limit;
-        if (null == present)
+        if (null == present || !present.isDecided())
         {
             return false;
         }

@@ -31,8 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
@@ -252,6 +254,78 @@ class AgreementTest
     {
         port = listen(keyring(new Pki(directory.resolve("other")).issue("host2", Role.MEMBER), 3));
         assertTrue(hasWarnedAt(0));
+    }
+
+    @Test
+    void shouldAskAgainWhenAMemberThatWasGoneAnswersWithItsOldKeys() throws Exception
+    {
+        link = new KeyLink(client, false, problems);
+        assertFalse(hasWarnedAt(0));
+        client.rights.onRefused(new KeyLink(client, false, problems), "another member refuses");
+        port.close();
+        assertFalse(hasWarnedAt(10));
+        assertNotNull(client.rights.refusal());
+
+        port = listen(member);
+        link.onHeard(at(20));
+        assertFalse(hasWarnedAt(20));
+
+        assertNull(client.rights.refusal());
+    }
+
+    @Test
+    void shouldWaitForTheFirstAnswerOfAnotherMemberWhenOneGrantsOnlyRead() throws Exception
+    {
+        setRoles("shop read");
+        link = new KeyLink(client, false, problems);
+        final KeyLink slow = new KeyLink(client, false, problems);
+        try (ServerSocket silent = new ServerSocket(0, 1, port.address().getAddress()))
+        {
+            slow.onSend((InetSocketAddress)silent.getLocalSocketAddress(), at(1));
+            assertFalse(hasWarnedAt(1));
+            assertFalse(client.rights.isReadOnly());
+        }
+        await(client.rights::isReadOnly);
+    }
+
+    @Test
+    void shouldTellTheNewRoleWhenItIsLoweredDuringTheAgreement() throws Exception
+    {
+        final Future<Partner> asked;
+        synchronized (member)
+        {
+            asked = client.workers.submit(() -> ask(client));
+            await(() -> Thread.getAllStackTraces().values().stream().anyMatch(stack -> stack.length > 0 &&
+                Keyring.class.getName().equals(stack[0].getClassName()) && "admit".equals(stack[0].getMethodName())));
+            setRoles("shop read");
+        }
+        assertEquals(Role.READ, asked.get().grantedRole);
+    }
+
+    @Test
+    void shouldNameAllWhoLoseRightsInOneLineWhenOtherWarningsHaveUsedUpTheLimit() throws Exception
+    {
+        ask(client);
+        ask(keyring(pki.issue("laptop", Role.WRITE), 0));
+        IntStream.range(0, 100).forEach(number -> member.warn("stranger " + number));
+        warnings.clear();
+
+        setRoles("shop read\nlaptop none");
+
+        await(() -> !warnings.isEmpty());
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.getFirst().contains("the role of 'shop' is lowered from write to read"));
+        assertTrue(warnings.getFirst().contains("the connections of 'laptop' end"));
+    }
+
+    /** The member takes a file when it has seen the same text twice. */
+    private void setRoles(final String text) throws IOException
+    {
+        Pki.put(pki.of("host1").resolve("roles"), text);
+        while (!text.equals(member.credentials.texts.roles()))
+        {
+            member.readFiles();
+        }
     }
 
     private long at(final int seconds)

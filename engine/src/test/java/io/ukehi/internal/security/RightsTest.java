@@ -1,5 +1,6 @@
 package io.ukehi.internal.security;
 
+import static io.ukehi.node.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -48,5 +49,38 @@ class RightsTest
         rights.onRefused(one, "one refuses");
 
         assertFalse(rights.isReadOnly());
+    }
+
+    @Test
+    void shouldKnowAReaderAtOnceWhenAllFirstAttemptsHaveEnded()
+    {
+        rights.onFirstAttempt(one);
+        rights.onFirstAttempt(two);
+        rights.onGranted(one, "one", Role.READ);
+        assertFalse(rights.isReadOnly());
+
+        rights.onGone(two);
+        assertTrue(rights.isReadOnly());
+    }
+
+    @Test
+    void shouldDecideWithoutAMemberWhenItsFirstAttemptHangs()
+    {
+        rights.onFirstAttempt(two);
+        rights.onGranted(one, "one", Role.WRITE);
+        rights.onRefused(one, "one refuses");
+        assertNull(rights.refusal());
+
+        await(() -> null != rights.refusal());
+    }
+
+    @Test
+    void shouldKeepALimitWhenAnotherLinkBeginsLater()
+    {
+        rights.onGranted(one, "one", Role.READ);
+        rights.onFirstAttempt(two);
+        rights.onGranted(one, "one", Role.READ);
+
+        assertTrue(rights.isReadOnly());
     }
 }
