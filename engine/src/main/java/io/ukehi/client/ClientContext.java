@@ -532,7 +532,7 @@ public final class ClientContext
         if (!hasDirectory)
         {
             final List<String> found = embeddedDriver() ? List.of() : AeronLink.findDrivers(members);
-            settings.check(found.size() < 2, AERON_DIR,
+            settings.check(null != aeron || found.size() < 2, AERON_DIR,
                 "set where several members run on this machine, to one of " + found, problems);
             aeronDirectoryName(found.isEmpty() ? null : found.getFirst());
         }
