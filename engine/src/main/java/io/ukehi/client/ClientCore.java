@@ -346,7 +346,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     private int loseSession(final long nowNs)
     {
         session.disown();
-        stats.sessionsLost++;
+        stats.sessionsLost += session.isGivenUp() ? 0 : 1;
         if (session.isShutOut())
         {
             stats.sessionsShutOut++;

@@ -14,6 +14,7 @@ public final class ClientStats
     long sessions;
     long sessionsLost;
     long sessionsShutOut;
+    long timeouts;
     long resent;
     long driversLost;
 
@@ -73,6 +74,12 @@ public final class ClientStats
     public long sessionsShutOut()
     {
         return sessionsShutOut;
+    }
+
+    /** Commands that had no reply within the message timeout. Their session may have gone on. */
+    public long timeouts()
+    {
+        return timeouts;
     }
 
     /** Commands sent again, after a leader was lost or refused them. */

@@ -276,11 +276,13 @@ final class Session
         int count = 0;
         for (long sequence; 0 != (sequence = window.pollExpired(nowNs, messageTimeoutNs)); count++)
         {
+            stats.timeouts++;
             listeners.giveUp(baseId + sequence);
         }
         if (Closing.NO == closing && hasUnknown() && nowNs - answeredNs >= timeoutNs)
         {
             disown();
+            stats.sessionsLost++;
             closing = Closing.DUE;
             closeDueNs = nowNs;
             isInDoubt = true;
@@ -314,6 +316,12 @@ final class Session
     boolean isReplaced()
     {
         return isReplaced;
+    }
+
+    /** Whether the client is closing the session, and has counted it as lost. */
+    boolean isGivenUp()
+    {
+        return Closing.NO != closing;
     }
 
     /** Whether the state machine has closed the session. */

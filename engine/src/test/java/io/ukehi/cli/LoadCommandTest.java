@@ -184,16 +184,16 @@ class LoadCommandTest
     }
 
     @Test
-    void shouldKeepOneUnderWayWhenACommandOfALostSessionComesBack()
+    void shouldKeepOneUnderWayWhenACommandThatTimedOutComesBack()
     {
-        final Semaphore sessionLost = new Semaphore(0);
+        final Semaphore timedOut = new Semaphore(0);
         start(1, () -> new StateMachine()
         {
             @Override
             public void onCommand(
                 final CommandHeader header, final DirectBuffer bytes, final int at, final int length, final Reply reply)
             {
-                sessionLost.acquireUninterruptibly();
+                timedOut.acquireUninterruptibly();
                 reply.put(bytes, at, length);
             }
         });
@@ -216,19 +216,19 @@ class LoadCommandTest
                 @Override
                 public boolean onTick(final long nowNs)
                 {
-                    sessionLost.release(client.stats().sessionsLost() > 0 ? 10_000 : 0);
+                    timedOut.release(client.stats().timeouts() > 0 ? 10_000 : 0);
                     return echoes.size() < 50;
                 }
             }).closedLoop(1, 0, SECONDS.toNanos(60));
 
             final long overlaps =
                 IntStream.range(1, echoes.size()).filter(i -> echoes.get(i)[0] - echoes.get(i - 1)[1] < 0).count();
-            assertTrue(echoes.size() >= 50 && overlaps <= client.stats().sessionsLost(),
+            assertTrue(echoes.size() >= 50 && overlaps <= client.stats().timeouts(),
                 overlaps + " of " + echoes.size() + " commands were sent before the one before had come back");
         }
         finally
         {
-            sessionLost.release(10_000);
+            timedOut.release(10_000);
         }
     }
 

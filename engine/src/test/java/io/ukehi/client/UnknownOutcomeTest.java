@@ -79,6 +79,7 @@ final class UnknownOutcomeTest
         assertEquals(Outcome.UNKNOWN, ends.of(id).outcome());
         assertEquals(sessionId, client.sessionId());
         assertEquals(0, leader.closeCount);
+        assertEquals(1, client.stats().timeouts());
     }
 
     @Test

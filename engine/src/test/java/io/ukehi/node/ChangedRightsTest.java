@@ -23,10 +23,12 @@ import java.util.concurrent.CompletionException;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What running clients and their member say when rights are taken away, and given back. */
+@Tag("long")
 class ChangedRightsTest
 {
     private static final String REFUSED = "grants this process's certificate no role";

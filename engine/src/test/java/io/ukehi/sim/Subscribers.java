@@ -68,7 +68,8 @@ final class Subscribers
     void check(final SimNode node)
     {
         final Pushes pushes = node.replica().pushes();
-        Violation.check(0 == pushes.droppedIndex() || sentBytes > pushes.limit(),
+        // The messages of your own state machine are not recorded here.
+        Violation.check(0 == sentBytes || 0 == pushes.droppedIndex() || sentBytes > pushes.limit(),
             "messages are dropped only for newer ones", node.id(), pushes.droppedIndex());
         droppedIndex = Math.max(droppedIndex, pushes.droppedIndex());
     }
