@@ -332,7 +332,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         pushes.identity(isLed ? leader.member().identity : 0);
         work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
         work += session.checkTimeouts(nowNs);
-        if (session.isReplaced() || session.isDrained(pushes))
+        if (session.isReplaced() || session.isDrained(pushes, nowNs))
         {
             sayGoodbye();
             work += loseSession(nowNs);

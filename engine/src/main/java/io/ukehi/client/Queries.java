@@ -29,7 +29,6 @@ final class Queries
     private final NanoClock clock;
     private final ClientStats stats;
     private final long timeoutNs;
-    private final int maxOutstanding;
     private final OutstandingQueries outstanding;
     private long lastCorrelationId;
     private Member nextMember;
@@ -51,8 +50,7 @@ final class Queries
         nextMember = transport.firstMember;
         clock = ctx.nanoClock();
         timeoutNs = ctx.messageTimeoutNs();
-        maxOutstanding = ctx.maxOutstanding();
-        outstanding = new OutstandingQueries(maxOutstanding);
+        outstanding = new OutstandingQueries(ctx.maxOutstanding());
     }
 
     /** Sends a query to the leader or a member; as {@link UkehiClient#offerQuery}. */
@@ -109,7 +107,7 @@ final class Queries
     /** Why a query cannot be sent to a member now; 0 if it can. */
     private long refusalOf(final Member member, final int length, final long nowNs)
     {
-        if (outstanding.isFull() || listeners.keptAnswerCount() >= maxOutstanding)
+        if (outstanding.isFull())
         {
             return UkehiClient.BACK_PRESSURED;
         }

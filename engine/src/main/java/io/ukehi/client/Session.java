@@ -100,6 +100,7 @@ final class Session
     private long closedAt;
     /** Then the number of its last message to the session. */
     private long lastMessage;
+    private long shutOutNs;
     /** {@link ClientStats#sessions()} at the last session that the state machine closed before its first command. */
     private long turnedAway;
     /** Correlation ids of the commands that were sent in that session, above the first and up to the second. */
@@ -330,10 +331,14 @@ final class Session
         return 0 != closedAt;
     }
 
-    /** Whether the state machine has closed the session, and its last replies and messages have arrived. */
-    boolean isDrained(final PushSubscriptions pushes)
+    /**
+     * Whether the state machine has closed the session, and its last replies and messages have arrived, or have expired
+     * with it.
+     */
+    boolean isDrained(final PushSubscriptions pushes, final long nowNs)
     {
-        return isShutOut() && window.firstUnanswered() >= closedAt && pushes.hasReceived(lastMessage);
+        return isShutOut() &&
+            (window.firstUnanswered() >= closedAt && pushes.hasReceived(lastMessage) || nowNs - shutOutNs >= timeoutNs);
     }
 
     /**
@@ -535,9 +540,15 @@ final class Session
     {
         final long sequence = reply.sequence();
         final ReplyCode code = CODES[reply.codeRaw()];
+        if (ReplyCode.SESSION_LOST == code && 0 == sequence && (NONE == id || !leader.isFrom(aeronSessionId)))
+        {
+            // The notice names no session, so it may be about one whose opening this client has missed.
+            return true;
+        }
         if (ReplyCode.SESSION_LOST == code && reply.index() > 0)
         {
             disown();
+            shutOutNs = 0 == closedAt ? clock.nanoTime() : shutOutNs;
             closedAt = reply.index();
             lastMessage = reply.token();
             return true;

@@ -109,6 +109,7 @@ public final class UkehiClient implements AutoCloseable
     private final WaitingCalls calls;
     private final OperatorCalls operator;
     private final long messageTimeoutNs;
+    private final int maxOutstanding;
     private final NanoClock nanoClock;
 
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
@@ -126,6 +127,7 @@ public final class UkehiClient implements AutoCloseable
         calls = new WaitingCalls(core, ctx);
         operator = new OperatorCalls(core, ctx, calls);
         messageTimeoutNs = ctx.messageTimeoutNs();
+        maxOutstanding = ctx.maxOutstanding();
         nanoClock = ctx.nanoClock();
     }
 
@@ -285,7 +287,9 @@ public final class UkehiClient implements AutoCloseable
         final int length)
     {
         core.checkThread();
-        return core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+        // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
+        return core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
+            core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 
     /**

@@ -59,7 +59,7 @@ final class LastChecks
             4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_PATIENCE_NS;
         await(() -> world.workload().isQuiet() && world.readers().isQuiet() && world.users().isQuiet() && isConverged(),
             world.timeNs() + patienceNs, "the cluster comes to rest");
-        if (settings.hasTermsForSessions())
+        if (settings.hasLastingTerms())
         {
             checkUsers(patienceNs);
         }

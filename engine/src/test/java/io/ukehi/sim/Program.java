@@ -306,7 +306,7 @@ final class Program extends User
     {
         final Call call = calls.getFirst();
         final long shutOutBefore = client.stats().sessionsShutOut();
-        call.isHealthy = isProven && isHealthy();
+        call.isHealthy = isProven;
         unsent.addAll(calls);
         final Throwable thrown = timed(2 * messageTimeoutNs * calls.size(), body);
         final long shutOut = client.stats().sessionsShutOut() - shutOutBefore;

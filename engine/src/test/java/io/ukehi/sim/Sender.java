@@ -164,7 +164,7 @@ final class Sender extends User implements ReplyListener, QueryListener
         }
         call.sessionId = client.sessionId();
         call.dueNs = world.timeNs() + messageTimeoutNs + 2 * tickNs;
-        call.isHealthy = isProven && isHealthy();
+        call.isHealthy = isProven;
         check(null == commands.put(id, call), "a correlation id is given once");
         unsent.add(call);
         return true;

@@ -316,16 +316,10 @@ final class SimSettings
             FencingToken.MAX_PART == maxTokenSequence && null == snapshots && !isDamaging && null == finale;
     }
 
-    /** Whether a term has enough tokens for clients to get through between two elections. */
+    /** Whether a term has enough tokens for a silent session to expire, whose time stands still between terms. */
     boolean hasLastingTerms()
     {
         return maxTokenSequence >= 30;
-    }
-
-    /** Whether a term has enough tokens for a silent session to expire, whose time stands still between terms. */
-    boolean hasTermsForSessions()
-    {
-        return maxTokenSequence >= 8;
     }
 
     /** Whether a node that finds damage goes on, and is repaired by the others. */

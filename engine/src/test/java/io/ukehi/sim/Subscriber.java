@@ -238,7 +238,8 @@ final class Subscriber implements PushListener, KvWatchListener
     @Override
     public String toString()
     {
+        final int count = sent().size();
         return (NO_TOPIC == topic ? "session " + sessionId : null == prefix ? "topic " + topic : "watch " + prefix) +
-            (null == position ? " closed" : " at " + position.get()) + ", wants " + next + " of " + sent().size();
+            (null == position ? " closed" : " at " + position.get()) + ", wants " + next + " of " + count;
     }
 }

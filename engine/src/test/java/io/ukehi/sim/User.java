@@ -258,12 +258,6 @@ abstract class User implements IdleStrategy
         unknown.add(call);
     }
 
-    /** Whether the cluster works well enough for every command to get its reply. */
-    final boolean isHealthy()
-    {
-        return Phase.HEALTHY == phase && settings.hasLastingTerms();
-    }
-
     /** What a read that begins now must see. */
     final Read beginRead(final boolean isStale)
     {

@@ -97,7 +97,7 @@ final class Users
         {
             case 0 -> host.move();
             case 1 -> host.loseDriver();
-            case 2 -> maintenanceEndNs = world.timeNs() + lengthNs;
+            case 2, 6 -> maintenanceEndNs = world.timeNs() + lengthNs;
             case 3, 4, 5 ->
             {
                 world.hit(FaultKind.CLIENT_CUT_OFF);
@@ -186,8 +186,9 @@ final class Users
     {
         return hasDoorman && shutOut.computeIfAbsent(index, key ->
         {
+            final boolean isMaintained = world.timeNs() < maintenanceEndNs;
             final boolean isSo = !world.isHealed() &&
-                (isNew ? world.timeNs() < maintenanceEndNs : !hasLock && 0 == random.nextInt(20));
+                (isNew ? isMaintained : !hasLock && (isMaintained || 0 == random.nextInt(20)));
             if (isSo)
             {
                 world.hit(FaultKind.SHUT_OUT);
