@@ -198,6 +198,14 @@ class ClientWithGatewayTest implements IdleStrategy
     }
 
     @Test
+    void shouldRefuseALongCommandUnsentWhenTheLimitHasFallenSinceItConnected()
+    {
+        members[1].gateway.maxCommandLength(100);
+        await("the new limit", () -> 100 == client.maxCommandLength());
+        assertEquals(UkehiClient.MESSAGE_TOO_LARGE, client.offer(buffer, 0, 101));
+    }
+
+    @Test
     void shouldSendAgainWhatWasHeldBackOrRefused()
     {
         members[1].laterCount = 5;

@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,12 +9,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 
 /** Knows which {@link Call} each command of each session is, and compares what users are told with what is applied. */
 final class Calls
 {
     /** The calls of each session, by their numbers. */
     private final Map<Long, List<Call>> sessions = new HashMap<>();
+
+    /** By session: its client has said that it has all replies below this number. */
+    private final Long2LongHashMap firstUnanswered = new Long2LongHashMap(0);
 
     static byte[] bytes(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -22,8 +28,11 @@ final class Calls
     }
 
     /** A client sends a command, for the first time or again. */
-    void onSent(final User user, final long sessionId, final long sequence, final byte[] command)
+    void onSent(final User user, final CommandRecordDecoder record, final byte[] command)
     {
+        final long sessionId = record.sessionId();
+        final long sequence = record.sequence();
+        firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), record.firstUnanswered()));
         final List<Call> calls = sessions.computeIfAbsent(sessionId, id -> new ArrayList<>());
         if (sequence == calls.size() + 1)
         {
@@ -52,6 +61,9 @@ final class Calls
             node.id(), index);
         Violation.check(index <= call.finalIndex,
             "a command is not applied after its sender has learned that it was not", node.id(), index);
+        final SessionState session = node.replica().sessions().get(header.sessionId());
+        Violation.check(session.firstUnanswered() <= firstUnanswered.get(session.id()),
+            "a reply is kept until its client has it", node.id(), index);
         if (0 == call.index)
         {
             call.index = index;

@@ -37,8 +37,6 @@ final class ClientMutants
             new Mutant("a client's session is confirmed when it is about to expire", 70, "internal/replica/SessionGate",
                 "(existing.isClosed() || sessions.silenceNs(existing) <= existing.timeoutNs() / 2)", "true"),
             new Mutant("a client's watch gets no progress while its connection is busy", 29,
-                "internal/replica/PushSource", "subscription.isAnswerDue() &&", "subscription.isJustAsked &&"),
-            new Mutant("a client is not told that the longest command has changed", 70,
-                "internal/transport/ClientGateway", "connections.onCommandLength();", ""));
+                "internal/replica/PushSource", "subscription.isAnswerDue() &&", "subscription.isJustAsked &&"));
     }
 }

@@ -107,7 +107,7 @@ final class ClientWire
             record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
             final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
             sentSessionId = record.sessionId();
-            world.calls().onSent(user, record.sessionId(), record.sequence(), command);
+            world.calls().onSent(user, record, command);
             at = BitUtil.align(record.limit() + command.length, Long.BYTES);
         }
     }

@@ -57,8 +57,10 @@ final class LastChecks
         final int elections = settings.isChanging ? 120 : 60;
         final long patienceNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
             4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_PATIENCE_NS;
-        await(() -> world.workload().isQuiet() && world.readers().isQuiet() && world.users().isQuiet() && isConverged(),
+        await(() -> world.workload().isQuiet() && world.readers().isQuiet() && isConverged(),
             world.timeNs() + patienceNs, "the cluster comes to rest");
+        world.users().onRest();
+        await(world.users()::isQuiet, world.timeNs() + patienceNs, "every call ends");
         if (settings.hasLastingTerms())
         {
             checkUsers(patienceNs);

@@ -53,9 +53,9 @@ final class LogReader extends User
         {
             wantedIndex = world.invariants().committedIndex();
             // A subscriber stays with the members of its list.
-            isClosed |= settings.isChanging;
+            isClosed = true;
         }
-        if (null == subscriber || isClosed || happens(isHalfLoaded ? 8 : 200))
+        if (null == subscriber || isClosed || happens(isHalfLoaded ? 2 : 50))
         {
             restart();
         }
@@ -85,9 +85,16 @@ final class LogReader extends User
             from = random.nextBoolean() ?
                 new Position(~from.history(), from.index(), 0) : Position.ofIndex(FAR_BEYOND_THE_LOG);
         }
+        else if (!isForeign && !isHalfLoaded && (happens(3) || Phase.HEALTHY == phase && random.nextBoolean()))
+        {
+            // An older copy of its read model is put back.
+            model.continueAt(Math.max(1, nextIndex - random.nextInt(100)));
+            from = Position.ofIndex(nextIndex);
+        }
         isClosed = false;
-        final boolean namesCluster = settings.isChanging || random.nextBoolean();
-        subscriber = LogSubscriber.from(context(world.users().members().voters(), namesCluster), from);
+        final int[] voters = world.users().members().voters();
+        final int[] members = happens(2) ? new int[]{voters[random.nextInt(voters.length)]} : voters;
+        subscriber = LogSubscriber.from(context(members, settings.isChanging || random.nextBoolean()), from);
     }
 
     private void poll()
@@ -161,6 +168,8 @@ final class LogReader extends User
             if (command.sessionId() > 0)
             {
                 final Long last = sequences.put(command.sessionId(), command.correlationId());
+                final long appliedAt = world.calls().of(command).index;
+                check(0 == appliedAt || index == appliedAt, "a subscriber gets a command where it was applied");
                 check(null == last || last < command.correlationId(),
                 "a subscriber gets each command of a session once");
             }
@@ -227,7 +236,7 @@ final class LogReader extends User
             {
                 checkRefused(() -> subscriber.poll(this));
             }
-            mayThrow(isHalfLoaded ? 8 : 50);
+            mayThrow(isHalfLoaded ? 4 : 50);
         }
     }
 }

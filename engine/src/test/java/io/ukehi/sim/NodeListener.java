@@ -6,6 +6,7 @@ import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.service.ClientReplies;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
@@ -33,6 +34,13 @@ final class NodeListener extends ClientReplies
             "a node stands when it has listened in vain for a timeout, however long it stood still", node.id(), term);
         world.onRoleChange(node, role, term, leaderId);
         super.onRoleChange(role, term, leaderId);
+        final Sessions sessions = node.replica().sessions();
+        for (int i = 0; Role.LEADER == role && i < sessions.count(); i++)
+        {
+            // A client would hide this: it closes a session whose command gets no reply.
+            Violation.check(sessions.at(i).nextToPropose(term) == sessions.at(i).lastSequence() + 1,
+                "a new leader takes the next command of each session", node.id(), sessions.at(i).id());
+        }
     }
 
     @Override

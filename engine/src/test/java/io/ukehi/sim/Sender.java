@@ -141,6 +141,9 @@ final class Sender extends User implements ReplyListener, QueryListener
         }
         else if (isQuiet() && subscribers.stream().allMatch(Subscriber::hasAll))
         {
+            final int leaderId = isProven ? client.leaderId() : -1;
+            check(leaderId < 0 || client.maxCommandLength() == world.node(leaderId).raft().maxCommandLength(),
+                "a client knows the longest command that its leader takes");
             close();
             phase = Phase.DONE;
         }

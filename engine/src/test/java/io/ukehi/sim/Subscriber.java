@@ -101,8 +101,8 @@ final class Subscriber implements PushListener, KvWatchListener
         if (0 == from.number() && !isForeign)
         {
             // A plain revision may repeat the first changes of a transaction.
-            firstIndex = watch.position().index();
-            while (next > 1 && sent().get(next - 2).index() >= firstIndex)
+            firstIndex = null == stored ? watch.position().index() : firstIndex;
+            while (next > 1 && sent().get(next - 2).index() >= watch.position().index())
             {
                 next--;
             }

@@ -254,7 +254,8 @@ abstract class User implements IdleStrategy
     {
         say("does not know the outcome of a command");
         world.hit(FaultKind.UNKNOWN_OUTCOME);
-        check(!call.isHealthy || isShutOut, "a healthy cluster gives no unknown outcome");
+        final boolean isHealthy = call.isHealthy || Phase.QUIET == phase && world.users().isLongAtRest();
+        check(!isHealthy || isShutOut, "a healthy cluster gives no unknown outcome");
         unknown.add(call);
     }
 

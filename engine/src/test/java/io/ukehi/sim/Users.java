@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
 /** The users of a world, the faults that strike their side of the network, and the other cluster. */
 final class Users
 {
+    /** Longer than a user rests, and then needs to find the leader. */
+    private static final long RECOVERY_NS = 15_000 * SimSettings.MS;
+
     private final World world;
     private final SimSettings settings;
     private final SimRandom random;
@@ -27,6 +30,7 @@ final class Users
     private Configuration members;
     private long identity;
     private long maintenanceEndNs;
+    private long restNs = Station.NEVER;
     /** Null while there is none. */
     private OtherCluster other;
 
@@ -208,6 +212,18 @@ final class Users
     {
         endOtherCluster();
         all.forEach(user -> user.phase = User.Phase.QUIET);
+    }
+
+    /** The cluster has come to rest after the faults. */
+    void onRest()
+    {
+        restNs = settings.hasLastingTerms() ? world.timeNs() : Station.NEVER;
+    }
+
+    /** Whether the cluster has been at rest for so long that it must have answered every earlier command. */
+    boolean isLongAtRest()
+    {
+        return world.timeNs() - restNs > RECOVERY_NS;
     }
 
     boolean isQuiet()
