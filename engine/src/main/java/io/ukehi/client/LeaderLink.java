@@ -81,6 +81,12 @@ final class LeaderLink
         return null != leader && leader.hasSent(aeronSessionId);
     }
 
+    /** As {@link #isFrom}, but during a search it counts what the leader that was found last has sent. */
+    boolean isFromLast(final int aeronSessionId)
+    {
+        return null != lastLeader && aeronSessionId == lastLeader.image;
+    }
+
     /** Highest term heard of. */
     long term()
     {

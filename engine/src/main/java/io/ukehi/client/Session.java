@@ -540,7 +540,7 @@ final class Session
     {
         final long sequence = reply.sequence();
         final ReplyCode code = CODES[reply.codeRaw()];
-        if (ReplyCode.SESSION_LOST == code && 0 == sequence && (NONE == id || !leader.isFrom(aeronSessionId)))
+        if (ReplyCode.SESSION_LOST == code && 0 == sequence && (NONE == id || !leader.isFromLast(aeronSessionId)))
         {
             // The notice names no session, so it may be about one whose opening this client has missed.
             return true;

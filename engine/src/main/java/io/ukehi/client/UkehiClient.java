@@ -288,7 +288,8 @@ public final class UkehiClient implements AutoCloseable
     {
         core.checkThread();
         // Answers that wait for a poll are limited too. They must not hold back the reads that wait.
-        return core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
+        final boolean isUsable = !core.isClosed() && !core.clusters.isSplit();
+        return isUsable && core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
             core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
     }
 

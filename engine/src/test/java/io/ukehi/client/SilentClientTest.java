@@ -77,6 +77,16 @@ class SilentClientTest extends FakeClusterTest
     }
 
     @Test
+    void shouldLearnThatTheStateMachineClosedItsSessionDuringTheSilence()
+    {
+        leader.reply(0, ReplyCode.SESSION_LOST, 2, 0, buffer, 0, 0);
+        leader.hasEndedSession = true;
+        silenceNs += TimeUnit.MINUTES.toNanos(1);
+        cluster.await(client, ends, "the end of the session", () -> 1 == client.stats().sessionsLost());
+        assertEquals(1, client.stats().sessionsShutOut());
+    }
+
+    @Test
     void shouldSayThatTheDiskOfTheLeaderWasFull()
     {
         leader.handler = (node, id, bytes, offset, length) ->

@@ -53,6 +53,26 @@ class UkehiClientQueryTest
     }
 
     @Test
+    void shouldLimitAnswersThatWaitForAPollUntilItIsClosed()
+    {
+        client.close();
+        client = cluster.connect(cluster.context().maxOutstanding(2));
+        for (int i = 0; i < 2; i++)
+        {
+            assertTrue(offerLinearizable() > 0);
+            assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        }
+        assertEquals(UkehiClient.BACK_PRESSURED, offerLinearizable());
+        client.close();
+        assertEquals(UkehiClient.CLOSED, offerLinearizable());
+    }
+
+    private long offerLinearizable()
+    {
+        return client.offerQuery(Consistency.LINEARIZABLE, 0, UkehiClient.ANY_MEMBER, query, 0, query.capacity());
+    }
+
+    @Test
     void shouldAskTheLeaderWhatMustBeLinearizable()
     {
         assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
