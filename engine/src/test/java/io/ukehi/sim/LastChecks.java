@@ -75,6 +75,8 @@ final class LastChecks
             }
             world.longCommands().begin(LONG_COMMANDS, random.nextLong(20 * settings.electionMaxNs));
         }
+        // A term may have run out of tokens while the users' last calls ended.
+        await(() -> null != world.leader(), world.timeNs() + patienceNs, "there is a leader for the last reads");
         world.workload().readLast();
         world.readers().readLast();
         await(() -> world.workload().hasReadLast() && world.readers().hasReadLast() && (!isPunctual || isConverged()),
