@@ -13,6 +13,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.LeaderLease;
 import io.ukehi.raft.ReadConsistency;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,7 @@ final class Program extends User
         }
         client.close();
         poll();
+        unsent.removeIf(call -> !call.isAccepted);
         check(reads.isEmpty(), "a closed client ends all calls with its next poll");
         if (null != watcher)
         {
@@ -292,6 +294,13 @@ final class Program extends User
 
     private boolean command(final Call call, final Runnable body)
     {
+        if (unsent.stream().anyMatch(other -> !other.isAccepted && Arrays.equals(other.command, call.command)))
+        {
+            // Nobody could tell on the wire which of the two calls the client sends. A new client ends the doubt.
+            onNotApplied(call);
+            isClosing = true;
+            return false;
+        }
         return commands(List.of(call), body);
     }
 
