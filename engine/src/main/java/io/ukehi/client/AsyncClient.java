@@ -23,7 +23,7 @@ import org.agrona.ErrorHandler;
  * <b>Order.</b> The cluster applies the commands of a thread in the order of their calls. A query that is not stale
  * waits for the commands that its thread has submitted before. It may also see later ones.
  * <p>
- * <b>Back pressure.</b> While {@link ClientContext#maxOutstanding()} calls or 32 MiB are under way, a further call
+ * <b>Back pressure.</b> While {@link ClientContext#maxOutstanding()} calls or 32 MiB are in flight, a further call
  * waits for room, up to the message timeout. A call from a callback never waits: it may use as much room again, and
  * fails beyond that.
  * <p>
@@ -31,8 +31,8 @@ import org.agrona.ErrorHandler;
  * a completed future or waits for it. If one blocks for a second, the client reports its stack to
  * {@link ClientContext#errorHandler()}, and goes on with the others on a new thread. If callbacks together hold up a
  * future for half the message timeout, or keep blocking for two seconds, the client reports that too, and completes the
- * waiting futures in any order. Each callback that waits then has a thread. Beyond 4,096 these are virtual threads, and
- * their calls count as under way until the callbacks return.
+ * waiting futures in any order. Each callback that waits then has a thread. After 4,096 platform threads the client
+ * starts virtual ones. It counts a call as in flight until its callbacks on a virtual thread have returned.
  * <p>
  * <b>Every future ends.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied. After
  * any other {@link UkehiClientException} it was not. To cancel a future stops only a call that has not been sent.

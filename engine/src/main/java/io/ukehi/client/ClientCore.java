@@ -210,7 +210,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         flush();
         if (Consistency.STALE != consistency && session.hasUnknown())
         {
-            // The answer must tell for good whether those commands were applied.
+            // The answer must show the final outcome of the commands that were reported as unknown.
             return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
         }
         return queries.offer(consistency, maxLagNs, memberId, buffer, offset, length);

@@ -81,7 +81,7 @@ final class LeaderLink
         return null != leader && leader.hasSent(aeronSessionId);
     }
 
-    /** As {@link #isFrom}, but during a search it counts what the leader that was found last has sent. */
+    /** Whether a message comes from the latest leader, even if the client is searching for a leader again. */
     boolean isFromLast(final int aeronSessionId)
     {
         return null != lastLeader && aeronSessionId == lastLeader.image;
@@ -182,7 +182,7 @@ final class LeaderLink
         return member.isConnecting ? urge(member, nowNs) : isOpen(member, nowNs);
     }
 
-    /** Returns false. */
+    /** Sends a Connect unless one was sent recently. Returns false, because the member is not open yet. */
     private boolean urge(final Member member, final long nowNs)
     {
         final long waitNs = clusters.isForeign(member) ? standbyIntervalNs :
@@ -241,7 +241,10 @@ final class LeaderLink
         return true;
     }
 
-    /** Whether a member's word about leaders and terms counts. A leader that is of another cluster now is given up. */
+    /**
+     * Whether the client may believe what a member says about leaders and terms. The client leaves its leader if that
+     * address now answers for another cluster.
+     */
     boolean check(final Member from, final long nowNs)
     {
         final boolean isBelieved = clusters.isOwn(from) && !clusters.isSplit();

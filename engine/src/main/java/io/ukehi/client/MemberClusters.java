@@ -26,7 +26,7 @@ final class MemberClusters
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Hears of changes. */
+    /** Learns when the members split into clusters, and when the cluster is replaced. */
     interface Listener
     {
         /** The members begin or cease to belong to different clusters. */
@@ -82,7 +82,7 @@ final class MemberClusters
         return member.hasSentIdentity && !isOwn(member);
     }
 
-    /** The client's cluster, for people. */
+    /** Names the client's cluster in messages. */
     String describeOwn()
     {
         return 0 == own && named.isNamed() ? named.toString() : ClusterIdentities.text(own);

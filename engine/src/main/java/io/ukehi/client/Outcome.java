@@ -12,7 +12,8 @@ public enum Outcome
 
     /**
      * No reply came within the message timeout, or the session was lost before it. The command may have been applied,
-     * may still be applied, or may be lost. The next read of the same client that is not stale shows for good which.
+     * may still be applied, or may be lost. The same client's next read shows the final outcome, unless that read is
+     * stale.
      */
     UNKNOWN
 }

@@ -57,7 +57,7 @@ final class Session
     private final long backoffMinNs;
     private final long backoffMaxNs;
     private long id = NONE;
-    /** The id while the program may rely on the session, for any thread. It is 0 before the client closes it. */
+    /** The id while the program may rely on the session, otherwise 0. Any thread reads it. */
     private volatile long ownedId = NONE;
     private Closing closing = Closing.NO;
     private long closeDueNs;
@@ -542,7 +542,7 @@ final class Session
         final ReplyCode code = CODES[reply.codeRaw()];
         if (ReplyCode.SESSION_LOST == code && 0 == sequence && (NONE == id || !leader.isFromLast(aeronSessionId)))
         {
-            // The notice names no session, so it may be about one whose opening this client has missed.
+            // The notice names no session, so it may concern an earlier one whose SessionOpened never arrived.
             return true;
         }
         if (ReplyCode.SESSION_LOST == code && reply.index() > 0)
@@ -574,8 +574,8 @@ final class Session
             {
                 return false;
             }
-            // The code is of a later version, or a new leader takes only shorter commands. An earlier leader may have
-            // taken this one all the same, and it blocks those after it.
+            // The reply code comes from a later version, or a new leader takes only shorter commands. An earlier leader
+            // may have taken this one all the same, and it blocks those after it.
             case NULL_VAL, REJECTED_TOO_LARGE ->
             {
                 if (window.contains(sequence))

@@ -47,7 +47,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * command or never will. So the next read of this client is final. The read of another client is not.
  * <p>
  * <b>A listener</b> may offer commands and queries, open and close subscriptions, and close the client. A call that
- * polls or waits throws an {@link IllegalStateException} there, and changes nothing.
+ * polls or waits throws an {@link IllegalStateException} there, and changes nothing. So does {@link #offer} during a
+ * waiting call that has no listener for other commands.
  * <p>
  * A call that waits polls the client itself. Unless it takes a listener for other commands, no command of
  * {@link #offer} may be outstanding. In the steady state, {@link #offer} and {@link #poll} allocate nothing.
@@ -796,7 +797,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * The session in the cluster, greater than 0 and greater than all before; 0 while there is none. Any thread may
-     * call this. It is 0 before the client closes the session, so whoever relies on a lock of the session can check it.
+     * call this. The client sets the id to 0 first and closes the session afterwards, so the holder of a lock can see
+     * that it is losing the lock.
      */
     public long sessionId()
     {

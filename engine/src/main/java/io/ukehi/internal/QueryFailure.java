@@ -14,8 +14,8 @@ import java.util.Arrays;
 public final class QueryFailure
 {
     /**
-     * Bytes of the longest reason, whatever the longest reply is. The reasons for all of a client's waiting queries fit
-     * the shortest buffers of its connection.
+     * Maximum length of a reason in bytes. It is short and fixed, so that even the smallest buffers of a connection can
+     * hold a reason for each of the client's waiting queries.
      */
     public static final int MAX_LENGTH = 512;
 

@@ -5,8 +5,8 @@ import io.ukehi.push.Position;
 
 /**
  * Receives the changes of watched keys, in order and each once: see {@link KvClient#watch}. If a method throws, the
- * client's call throws the same at its end, and the change counts as received. A method must not call
- * the {@link KvClient}, which throws an {@link IllegalStateException} then.
+ * client's call throws the same at its end, and the change counts as received. If a method asks the store through the
+ * same client, that call throws an {@link IllegalStateException}.
  */
 public interface KvWatchListener
 {

@@ -11,9 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Programs that embed a node, and so have no session. Each has one command under way, and asks any node. A command ends
- * as committed with a result, as rejected, or, without an answer in time, as unknown. Values are unique, so each one
- * shows which command wrote it.
+ * Plays programs that embed a node, and so have no session. Each program has one command in flight, and sends it to any
+ * node. A command ends as committed with a result, as rejected, or, without an answer in time, as unknown. Values are
+ * unique, so each one shows which command wrote it.
  */
 final class Workload
 {

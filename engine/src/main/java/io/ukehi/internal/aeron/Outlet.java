@@ -47,10 +47,10 @@ public interface Outlet extends AutoCloseable
     int offer(
         DirectBuffer first, int firstOffset, int firstLength, DirectBuffer second, int secondOffset, int secondLength);
 
-    /** Ends it at once. Messages that have not arrived may be lost. */
+    /** Closes the outlet at once. Messages that have not arrived may be lost. */
     void abandon();
 
-    /** Ends it. What was sent is still delivered. */
+    /** Closes the outlet, which still delivers what was sent. */
     @Override
     void close();
 }

@@ -33,7 +33,7 @@ public interface ClientPort extends AutoCloseable
     }
 
     /**
-     * Begins to open the way to a member.
+     * Starts to open a connection to a member.
      *
      * @throws RuntimeException if that is not possible now.
      */

@@ -29,7 +29,7 @@ public record ClusterIdentities(List<Long> identities)
         return new ClusterIdentities(List.copyOf(identities));
     }
 
-    /** An identity as people see it. */
+    /** Formats an identity as {@code ukehi status} prints it. */
     public static String text(final long identity)
     {
         return String.format("%016x", identity);

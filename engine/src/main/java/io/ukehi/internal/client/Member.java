@@ -84,7 +84,7 @@ public final class Member implements AutoCloseable
         retryAtNs = nowNs;
     }
 
-    /** The cluster has reported another address. What was heard at the old one says nothing about that. */
+    /** The cluster has reported another address. The client forgets what it heard at the old address. */
     void moveTo(final ClientEndpoint newEndpoint, final long nowNs)
     {
         endpoint = newEndpoint;

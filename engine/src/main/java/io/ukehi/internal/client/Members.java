@@ -87,7 +87,10 @@ public final class Members
         return null;
     }
 
-    /** The address whose latest answer to a Connect came by an image, whoever has answered there; or null. */
+    /**
+     * Finds the member whose address last answered a Connect on this image, even if another node sent that answer.
+     * Returns null if there is none.
+     */
     public Member addressOf(final int image)
     {
         for (final Member member : members)

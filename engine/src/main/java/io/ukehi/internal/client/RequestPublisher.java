@@ -124,7 +124,9 @@ public final class RequestPublisher
         return send(to, admin.limit()) > 0;
     }
 
-    /** Sets how many members the client's settings name. With 0, at first, a Connect tells no number. */
+    /**
+     * Sets how many members the client's settings name. While this is 0, as it is at first, a Connect names no number.
+     */
     public void endpointCount(final int count)
     {
         endpointCount = count;

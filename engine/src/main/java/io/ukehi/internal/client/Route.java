@@ -40,7 +40,10 @@ final class Route
     private volatile InetAddress local;
     private volatile boolean isLookingUp;
     private volatile int lookUpCount;
-    /** The count at which a look-up has ended that began after the driver had found the member; 0 before that. */
+    /**
+     * Once the count of look-ups reaches this value, one of them has started after the driver found the member. It is 0
+     * until the driver has found the member.
+     */
     private int decisiveCount;
     private boolean hasMoved;
     private Outlet outlet;
@@ -128,7 +131,7 @@ final class Route
         {
             return false;
         }
-        // A look-up that is under way may have begun before the name came.
+        // A running look-up may have started before the name service knew the name, so only the next one decides.
         decisiveCount = 0 == decisiveCount ? lookUpCount + 2 : decisiveCount;
         if (lookUpCount < decisiveCount)
         {
@@ -153,7 +156,9 @@ final class Route
         }
     }
 
-    /** If another socket takes it first, the driver refuses the publication, and the next one gets another port. */
+    /**
+     * If another socket takes the port first, the driver refuses the publication, and the next one gets another port.
+     */
     private static int freePort()
     {
         try (DatagramChannel probe = DatagramChannel.open())

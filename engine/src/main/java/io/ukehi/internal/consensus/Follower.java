@@ -215,7 +215,7 @@ final class Follower
         if (isOfRecovery(index))
         {
             state.truncateFrom(index);
-            // The entry before may be the one that differs. The leader's repetition is compared with it.
+            // The entry before may be the one that differs, so the follower compares it when the leader sends again.
             return verifiedIndex;
         }
         onFork(index);

@@ -398,7 +398,8 @@ public final class Keyring implements AutoCloseable
                 " by the file " + Credentials.ROLES_FILE);
             if (!identity.role().includes(ClientIdentity.Role.WRITE))
             {
-                // No reply can tell a client of any version. But it asks a silent member for keys, and gets its role.
+                // No reply code says this to clients of all versions. But every client asks a silent member for new
+                // keys, and that answer names its role.
                 dropKeys(partner);
             }
         }

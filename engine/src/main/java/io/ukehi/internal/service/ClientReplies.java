@@ -30,7 +30,7 @@ public abstract class ClientReplies implements ReplicaListener
         this.gateway = gateway;
     }
 
-    /** Sets the replica, which needs its listener to be made. */
+    /** Sets the replica. The constructor cannot take it, because the replica's constructor needs this listener. */
     public final void wire(final Replica newReplica)
     {
         replica = newReplica;

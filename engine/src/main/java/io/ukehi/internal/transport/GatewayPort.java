@@ -22,7 +22,7 @@ public interface GatewayPort extends AutoCloseable
         boolean onMessage(Caller caller, DirectBuffer buffer, int offset, int length);
     }
 
-    /** Begins to open the way to a client. */
+    /** Starts to open a connection to a client. */
     Outlet open(String channel, int streamId);
 
     /** Reads from all clients in turn, at most so many fragments. Returns their number. */
