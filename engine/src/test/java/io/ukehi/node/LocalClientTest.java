@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
@@ -80,6 +81,24 @@ class LocalClientTest
             assertTrue(ex.getMessage().contains(ClientContext.AERON_DIR_PROP_NAME), ex.getMessage());
             assertTrue(ex.getMessage().contains(one.node(1).context().aeronDirectoryName()), ex.getMessage());
             assertTrue(ex.getMessage().contains(other.node(1).context().aeronDirectoryName()), ex.getMessage());
+        }
+    }
+
+    @Test
+    void shouldUseTheGivenAeronClientWhereMembersOfTwoClustersRun() throws Exception
+    {
+        try (TestCluster one = new TestCluster(directory.resolve("a"), 1).start();
+            TestCluster other = new TestCluster(directory.resolve("b"), 1).start())
+        {
+            one.awaitLeader();
+            final String driver = other.awaitLeader().context().aeronDirectoryName();
+            try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver));
+                UkehiClient client = UkehiClient.connect(context().aeron(aeron)))
+            {
+                final KvClient store = new KvClient(client);
+                store.put("a", "1");
+                assertEquals("1", store.get("a"));
+            }
         }
     }
 }
