@@ -14,6 +14,7 @@ public final class ClientStats
     long sessions;
     long sessionsLost;
     long sessionsShutOut;
+    long accepted;
     long timeouts;
     long resent;
     long driversLost;
@@ -74,6 +75,12 @@ public final class ClientStats
     public long sessionsShutOut()
     {
         return sessionsShutOut;
+    }
+
+    /** Commands that the client has accepted for sending, whatever their outcome. */
+    public long accepted()
+    {
+        return accepted;
     }
 
     /** Commands that had no reply within the message timeout. Their session may have gone on. */

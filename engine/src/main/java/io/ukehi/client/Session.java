@@ -368,6 +368,7 @@ final class Session
         final long sequence = window.next();
         window.add(id, buffer, offset, length);
         gatheredLength += recordLength;
+        stats.accepted++;
         return baseId + sequence;
     }
 

@@ -1,7 +1,6 @@
 package io.ukehi.sim;
 
 import io.ukehi.kv.KvCommand;
-import java.util.Arrays;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -20,8 +19,6 @@ final class Call
     WatchedTransaction transaction;
     /** In which the client has accepted it; 0 while the user cannot know. */
     long sessionId;
-    /** False if the user cannot know whether the client has accepted it. */
-    boolean isAccepted = true;
     boolean isSent;
     /** When the client must have ended it. */
     long dueNs;
@@ -39,11 +36,10 @@ final class Call
         this.command = command;
     }
 
-    /** Whether a command that is sent may be this call's. A call of the library need not have sent all it could. */
+    /** Whether a command that is sent may be this call's. A command of an earlier session may never have been sent. */
     boolean mayBe(final long ofSessionId, final byte[] sent)
     {
-        return (0 == sessionId || ofSessionId == sessionId) &&
-            (null != command ? isAccepted || Arrays.equals(command, sent) :
+        return (0 == sessionId || ofSessionId == sessionId) && (null != command ||
             LIBRARY_COMMANDS.contains(KvCommand.read(new UnsafeBuffer(sent), 0, sent.length).operation()));
     }
 }

@@ -13,7 +13,6 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.LeaderLease;
 import io.ukehi.raft.ReadConsistency;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +146,6 @@ final class Program extends User
         }
         client.close();
         poll();
-        unsent.removeIf(call -> !call.isAccepted);
         check(reads.isEmpty(), "a closed client ends all calls with its next poll");
         if (null != watcher)
         {
@@ -294,13 +292,6 @@ final class Program extends User
 
     private boolean command(final Call call, final Runnable body)
     {
-        if (unsent.stream().anyMatch(other -> !other.isAccepted && Arrays.equals(other.command, call.command)))
-        {
-            // Nobody could tell on the wire which of the two calls the client sends. A new client ends the doubt.
-            onNotApplied(call);
-            isClosing = true;
-            return false;
-        }
         return commands(List.of(call), body);
     }
 
@@ -310,32 +301,33 @@ final class Program extends User
         return commands(Stream.generate(() -> new Call(Call.NO_OP, null)).limit(count).toList(), body);
     }
 
-    /** Makes a call, and checks how it ends. Only a single command is known to be the one that has failed. */
+    /** Makes a call, and checks how it ends. Only the last command that the client has accepted can be unknown. */
     private boolean commands(final List<Call> calls, final Runnable body)
     {
         final Call call = calls.getFirst();
         final long shutOutBefore = client.stats().sessionsShutOut();
-        call.isHealthy = isProven;
+        final long acceptedBefore = client.stats().accepted();
+        final boolean isHealthy = isProven;
         unsent.addAll(calls);
         final Throwable thrown = timed(2 * messageTimeoutNs * calls.size(), body);
         final long shutOut = client.stats().sessionsShutOut() - shutOutBefore;
+        final int accepted = (int)(client.stats().accepted() - acceptedBefore);
         // The first may be a session from before the call.
         check(shutOut <= 2, "one command opens one session, if the state machine closes each");
-        if (thrown instanceof Planned)
+        check(accepted <= calls.size(), "a call sends no more commands than its own");
+        check(accepted > 0 || !(thrown instanceof OutcomeUnknownException), "only an accepted command is unknown");
+        unsent.removeAll(calls.subList(accepted, calls.size()));
+        if (accepted > 0 && (thrown instanceof OutcomeUnknownException || thrown instanceof Planned))
         {
-            // A listener's exception hides whether the client has accepted the command, and whether it has timed out.
-            call.isAccepted = false;
-            call.isHealthy = false;
-        }
-        if (thrown instanceof OutcomeUnknownException || thrown instanceof Planned)
-        {
-            calls.forEach(each -> each.sessionId = 0 == client.sessionId() ? -1 : client.sessionId());
-            onUnknown(call, shutOut > 0);
+            final Call last = calls.get(accepted - 1);
+            last.isHealthy = isHealthy && !(thrown instanceof Planned);
+            last.sessionId = 0 == client.sessionId() ? -1 : client.sessionId();
+            onUnknown(last, shutOut > 0);
             // A released client closes its session after a timeout.
             isClosing |= host.wire.isReleased() && null == holder;
             return false;
         }
-        if (thrown instanceof UkehiClientException && 1 == calls.size())
+        if ((thrown instanceof UkehiClientException || thrown instanceof Planned) && 1 == calls.size())
         {
             onNotApplied(call);
         }
