@@ -65,7 +65,8 @@ public final class AsyncClient implements AutoCloseable
         maxCount = ctx.maxOutstanding();
         timeoutNs = ctx.messageTimeoutNs();
         errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
-        callbacks = new Callbacks(errors, this::free, timeoutNs, Callbacks.MAX_PLATFORM_THREADS);
+        callbacks = new Callbacks(errors, this::free, timeoutNs,
+            new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
         calls = new AsyncCalls(core, ctx, callbacks::add);
     }
 

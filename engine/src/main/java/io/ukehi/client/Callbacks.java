@@ -4,7 +4,6 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,23 +22,18 @@ import org.agrona.ErrorHandler;
  * Helpers run them in any order. Each helper starts the next one before it runs a task, so no late task waits for
  * another.
  * </ul>
- * The threads are platform threads, because JDK 21 lets a few virtual ones that wait in a monitor stop all others. Only
- * those beyond a limit are virtual. Their calls keep their room until the callbacks return, which limits them too.
- * If the system gives no thread of either kind, the tasks wait, and each check tries again.
+ * A call whose callbacks run on a virtual thread keeps its room until they return, which limits the virtual threads.
+ * If {@link CallbackThreads} can start no thread, the tasks wait, and each check tries again.
  * <p>
  * The client's thread calls all methods but {@link #isCurrentThread}.
  */
 final class Callbacks
 {
-    static final int MAX_PLATFORM_THREADS = 4096;
-
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** A longer time between two checks was a pause of the whole process, and no fault of a callback. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final String THREAD_NAME = "ukehi-client-callbacks";
     private static final int NO_CALL = -1;
-    private static final ThreadLocal<Callbacks> OWNER = new ThreadLocal<>();
 
     /** @param addedNs by {@link #watchedNs}. */
     private record Task(int length, Runnable completion, long addedNs)
@@ -53,12 +47,10 @@ final class Callbacks
     /** Whether a helper is about to look at the late tasks. */
     private final AtomicBoolean isHelperStarting = new AtomicBoolean();
     private final AtomicInteger helperCount = new AtomicInteger();
-    private final AtomicInteger platformCount = new AtomicInteger();
     private final ErrorHandler errors;
     private final IntConsumer room;
     private final long patienceNs;
-    private final int platformLimit;
-    private final ThreadFactory virtualThreads;
+    private final CallbackThreads threads;
     /** Null before the first task, and until a thread could be started for it. */
     private Thread worker;
     private Task watched;
@@ -69,24 +61,12 @@ final class Callbacks
     private volatile boolean isFinished;
 
     /** @param room frees the room of a call with a length. */
-    Callbacks(final ErrorHandler errors, final IntConsumer room, final long messageTimeoutNs, final int platformLimit)
-    {
-        this(errors, room, messageTimeoutNs, platformLimit,
-            body -> Thread.ofVirtual().name(THREAD_NAME).unstarted(body));
-    }
-
-    /** @param virtualThreads makes the threads beyond the limit. */
     Callbacks(
-        final ErrorHandler errors,
-        final IntConsumer room,
-        final long messageTimeoutNs,
-        final int platformLimit,
-        final ThreadFactory virtualThreads)
+        final ErrorHandler errors, final IntConsumer room, final long messageTimeoutNs, final CallbackThreads threads)
     {
-        this.virtualThreads = virtualThreads;
         this.errors = errors;
         this.room = room;
-        this.platformLimit = platformLimit;
+        this.threads = threads;
         patienceNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
     }
 
@@ -96,14 +76,14 @@ final class Callbacks
         tasks.add(new Task(length, completion, watchedNs));
         if (null == worker)
         {
-            worker = start(this::work);
+            worker = threads.start(this::work);
         }
     }
 
     /** Any thread. Whether the caller is a callback. */
     boolean isCurrentThread()
     {
-        return this == OWNER.get();
+        return threads.isCurrent();
     }
 
     /** Keeps callbacks that wait from holding up the others, and reports where they wait. */
@@ -116,7 +96,7 @@ final class Callbacks
         if (null == worker)
         {
             checkedNs = nowNs;
-            worker = tasks.isEmpty() ? null : start(this::work);
+            worker = tasks.isEmpty() ? null : threads.start(this::work);
             return;
         }
         final long stepNs = Math.min(nowNs - checkedNs, MAX_STEP_NS);
@@ -149,7 +129,7 @@ final class Callbacks
     private void replaceWorker(final Task blocked)
     {
         final StackTraceElement[] place = worker.getStackTrace();
-        final Thread successor = start(this::work);
+        final Thread successor = threads.start(this::work);
         if (null == successor)
         {
             // If the worker has left meanwhile, its task still looks blocked, so the next check tries again too.
@@ -237,7 +217,7 @@ final class Callbacks
         if (!late.isEmpty() && isHelperStarting.compareAndSet(false, true))
         {
             helperCount.incrementAndGet();
-            if (null == start(this::help))
+            if (null == threads.start(this::help))
             {
                 helperCount.decrementAndGet();
                 isHelperStarting.set(false);
@@ -292,58 +272,6 @@ final class Callbacks
         if (NO_CALL != task.length)
         {
             room.accept(task.length);
-        }
-    }
-
-    /** Any thread. Returns null if the system gives no thread; the body then never runs. */
-    private Thread start(final Runnable body)
-    {
-        final Runnable owned = () ->
-        {
-            OWNER.set(this);
-            body.run();
-        };
-        try
-        {
-            if (platformCount.incrementAndGet() <= platformLimit)
-            {
-                // A callback that blocks for ever must not keep the process alive.
-                return Thread.ofPlatform().name(THREAD_NAME).daemon().start(() ->
-                {
-                    owned.run();
-                    platformCount.decrementAndGet();
-                });
-            }
-        }
-        catch (final OutOfMemoryError ignore)
-        {
-            // The system allows this process fewer threads than the limit.
-        }
-        platformCount.decrementAndGet();
-        return startVirtual(owned);
-    }
-
-    private Thread startVirtual(final Runnable body)
-    {
-        // A start that throws may have queued the thread already, which then runs when a carrier is free.
-        final AtomicBoolean isSettled = new AtomicBoolean();
-        Thread thread = null;
-        try
-        {
-            thread = virtualThreads.newThread(() ->
-            {
-                if (isSettled.compareAndSet(false, true))
-                {
-                    body.run();
-                }
-            });
-            thread.start();
-            return thread;
-        }
-        catch (final OutOfMemoryError | LinkageError ignore)
-        {
-            // The scheduler needs platform threads too, the first ones while its classes are initialized.
-            return isSettled.compareAndSet(false, true) ? null : thread;
         }
     }
 }

@@ -28,7 +28,12 @@ class CallbacksTest
 
     private void open(final int timeoutS, final int platformLimit)
     {
-        callbacks = new Callbacks(reports::add, freed::addAndGet, SECONDS.toNanos(timeoutS), platformLimit);
+        open(timeoutS, new CallbackThreads(platformLimit));
+    }
+
+    private void open(final int timeoutS, final CallbackThreads threads)
+    {
+        callbacks = new Callbacks(reports::add, freed::addAndGet, SECONDS.toNanos(timeoutS), threads);
         nowNs = System.nanoTime();
     }
 
@@ -36,7 +41,7 @@ class CallbacksTest
     private void openWithShortage(final int timeoutS, final int platformLimit, final Error error)
     {
         shortage = error;
-        callbacks = new Callbacks(reports::add, freed::addAndGet, SECONDS.toNanos(timeoutS), platformLimit, body ->
+        open(timeoutS, new CallbackThreads(platformLimit, body ->
         {
             final Error present = shortage;
             if (null != present)
@@ -44,8 +49,7 @@ class CallbacksTest
                 throw present;
             }
             return Thread.ofVirtual().unstarted(body);
-        });
-        nowNs = System.nanoTime();
+        }));
     }
 
     @AfterEach
@@ -97,7 +101,7 @@ class CallbacksTest
     @Test
     void shouldBeginAllWithinHalfTheTimeoutWhenThousandsWaitInAMonitor()
     {
-        open(3, Callbacks.MAX_PLATFORM_THREADS);
+        open(3, CallbackThreads.MAX_PLATFORM_THREADS);
         add(2_000, () ->
         {
             synchronized (this)
@@ -117,7 +121,7 @@ class CallbacksTest
     @Test
     void shouldBeginAllWithinHalfTheTimeoutWhenEachIsTooQuickToCountAsBlocked()
     {
-        open(3, Callbacks.MAX_PLATFORM_THREADS);
+        open(3, CallbackThreads.MAX_PLATFORM_THREADS);
         add(200, gate::acquireUninterruptibly);
 
         endEach(30, 50);
@@ -129,7 +133,7 @@ class CallbacksTest
     @Test
     void shouldNotWaitForALongTimeoutWhenCallbacksKeepBlocking()
     {
-        open(3_600, Callbacks.MAX_PLATFORM_THREADS);
+        open(3_600, CallbackThreads.MAX_PLATFORM_THREADS);
         add(200, gate::acquireUninterruptibly);
 
         endEach(3, 900);
@@ -140,7 +144,7 @@ class CallbacksTest
     @Test
     void shouldKeepTheOrderWhenQuickCallbacksQueueOrTheProcessPauses()
     {
-        open(30, Callbacks.MAX_PLATFORM_THREADS);
+        open(30, CallbackThreads.MAX_PLATFORM_THREADS);
         add(500, gate::acquireUninterruptibly);
 
         nowNs += SECONDS.toNanos(60);
@@ -153,7 +157,7 @@ class CallbacksTest
     @Test
     void shouldKeepTheOrderOfTheOthersWhenOneBlocks()
     {
-        open(30, Callbacks.MAX_PLATFORM_THREADS);
+        open(30, CallbackThreads.MAX_PLATFORM_THREADS);
         add(1, gate::acquireUninterruptibly);
         IntStream.range(1, 500).forEach(number -> callbacks.add(1, () -> begun.add(number)));
 
