@@ -201,7 +201,7 @@ final class AsyncCalls
             // The program has cancelled it.
             return end(command, null, null);
         }
-        if (core.session.isTurnedAwayAfter(command.sessionCount))
+        if (core.session.shutOuts.isTurnedAwayAfter(command.sessionCount))
         {
             return end(command, null, Explanations.turnedAway());
         }

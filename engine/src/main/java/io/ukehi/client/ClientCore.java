@@ -347,7 +347,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         session.disown();
         stats.sessionsLost += session.isGivenUp() ? 0 : 1;
-        if (session.isShutOut())
+        if (session.shutOuts.isShutOut())
         {
             stats.sessionsShutOut++;
             // The state machine may close each new session too, so only the next command asks for one.

@@ -104,7 +104,7 @@ final class Explanations
                 REFUSED + refusal : "this client has the role read now, while commands need the role write: " +
                 RAISE + keys(core)));
         }
-        if (core.session.isTurnedAway(correlationId))
+        if (core.session.shutOuts.isTurnedAway(correlationId))
         {
             return turnedAway();
         }

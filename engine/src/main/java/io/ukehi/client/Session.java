@@ -44,6 +44,8 @@ final class Session
         NO, DUE, SENT
     }
 
+    final ShutOuts shutOuts;
+
     private final NanoClock clock;
     private final ClientPort port;
     private final Members members;
@@ -96,19 +98,6 @@ final class Session
     private long progressNs;
     /** Correlation id of the last command in the session before. Added to a command's number, it gives its own id. */
     private long baseId;
-    /** If the state machine has closed the session: number of the first command that it has not applied; else 0. */
-    private long closedAt;
-    /** Then the number of its last message to the session. */
-    private long lastMessage;
-    private long shutOutNs;
-    /** {@link ClientStats#sessions()} at the last session that the state machine closed before its first command. */
-    private long turnedAway;
-    /** Correlation ids of the commands that were sent in that session, above the first and up to the second. */
-    private long turnedAwayAbove;
-    private long turnedAwayTo;
-    /** The client waits so long after that before it asks for the next session; 0 after a reply. */
-    private long pauseNs;
-    private long turnedAwayNs;
 
     Session(
         final ClientContext ctx,
@@ -128,6 +117,7 @@ final class Session
         maxOutstanding = ctx.maxOutstanding();
         backoffMinNs = ctx.backoffMinNs();
         backoffMaxNs = ctx.backoffMaxNs();
+        shutOuts = new ShutOuts(ctx);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         polledNs = clock.nanoTime();
         answeredNs = polledNs;
@@ -236,18 +226,6 @@ final class Session
         return obstacle;
     }
 
-    /** Whether the state machine has closed a session before its first command, after so many were opened. */
-    boolean isTurnedAwayAfter(final long sessionCount)
-    {
-        return turnedAway > sessionCount;
-    }
-
-    /** Whether a command was sent in such a session, and so was not applied. */
-    boolean isTurnedAway(final long correlationId)
-    {
-        return correlationId > turnedAwayAbove && correlationId <= turnedAwayTo;
-    }
-
     /** Commands that have not ended. */
     int size()
     {
@@ -325,20 +303,13 @@ final class Session
         return Closing.NO != closing;
     }
 
-    /** Whether the state machine has closed the session. */
-    boolean isShutOut()
-    {
-        return 0 != closedAt;
-    }
-
     /**
      * Whether the state machine has closed the session, and its last replies and messages have arrived, or have expired
      * with it.
      */
     boolean isDrained(final PushSubscriptions pushes, final long nowNs)
     {
-        return isShutOut() &&
-            (window.firstUnanswered() >= closedAt && pushes.hasReceived(lastMessage) || nowNs - shutOutNs >= timeoutNs);
+        return shutOuts.isDrained(window.firstUnanswered(), pushes, timeoutNs, nowNs);
     }
 
     /**
@@ -349,7 +320,7 @@ final class Session
      */
     long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (0 != closedAt)
+        if (shutOuts.isShutOut())
         {
             return UkehiClient.NOT_CONNECTED;
         }
@@ -444,7 +415,7 @@ final class Session
                 isReplaced = true;
                 return 1;
             }
-            if (nowNs - openDueNs < 0 || nowNs - turnedAwayNs < pauseNs && pauseNs > 0)
+            if (nowNs - openDueNs < 0 || shutOuts.isBackingOff(nowNs))
             {
                 return 0;
             }
@@ -513,7 +484,7 @@ final class Session
             isConfirmed = isInDoubt;
             isInDoubt = false;
             id = opened.sessionId();
-            ownedId = 0 == closedAt ? id : NONE;
+            ownedId = shutOuts.isShutOut() ? NONE : id;
             timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
             windowLimit = Math.min(maxOutstanding, opened.window());
             isRefused = false;
@@ -541,19 +512,6 @@ final class Session
     {
         final long sequence = reply.sequence();
         final ReplyCode code = CODES[reply.codeRaw()];
-        if (ReplyCode.SESSION_LOST == code && 0 == sequence && (NONE == id || !leader.isFromLast(aeronSessionId)))
-        {
-            // The notice names no session, so it may concern an earlier one whose SessionOpened never arrived.
-            return true;
-        }
-        if (ReplyCode.SESSION_LOST == code && reply.index() > 0)
-        {
-            disown();
-            shutOutNs = 0 == closedAt ? clock.nanoTime() : shutOutNs;
-            closedAt = reply.index();
-            lastMessage = reply.token();
-            return true;
-        }
         switch (code)
         {
             case COMMITTED ->
@@ -562,7 +520,7 @@ final class Session
                 {
                     hasProgressed = true;
                     obstacle = null;
-                    pauseNs = 0;
+                    shutOuts.onCommitted();
                     listeners.onReply(baseId + sequence, Outcome.COMMITTED, code, reply.index(), reply.token(),
                         buffer, offset, length);
                 }
@@ -573,7 +531,7 @@ final class Session
             }
             case SESSION_LOST ->
             {
-                return false;
+                return onSessionLost(reply, aeronSessionId);
             }
             // The reply code comes from a later version, or a new leader takes only shorter commands. An earlier leader
             // may have taken this one all the same, and it blocks those after it.
@@ -595,6 +553,23 @@ final class Session
             }
         }
         return true;
+    }
+
+    /** A reply says {@code SESSION_LOST}. Returns whether the client keeps its session for now. */
+    private boolean onSessionLost(final ReplyRecordDecoder reply, final int aeronSessionId)
+    {
+        if (0 == reply.sequence() && (NONE == id || !leader.isFromLast(aeronSessionId)))
+        {
+            // The notice names no session, so it may concern an earlier one whose SessionOpened never arrived.
+            return true;
+        }
+        if (reply.index() > 0)
+        {
+            disown();
+            shutOuts.onNotice(reply.index(), reply.token(), clock.nanoTime());
+            return true;
+        }
+        return false;
     }
 
     /**
@@ -626,17 +601,9 @@ final class Session
     /** The session has ended. Ends all unanswered commands as unknown; returns their number. */
     int lose()
     {
-        if (1 == closedAt)
-        {
-            turnedAway = stats.sessions;
-            turnedAwayAbove = baseId;
-            turnedAwayTo = baseId + window.next() - 1;
-            turnedAwayNs = clock.nanoTime();
-            pauseNs = Math.clamp(2 * pauseNs, backoffMinNs, backoffMaxNs);
-        }
+        shutOuts.onSessionEnd(stats.sessions, baseId, baseId + window.next() - 1, clock.nanoTime());
         id = NONE;
         closing = Closing.NO;
-        closedAt = 0;
         isInDoubt = false;
         isReplaced = false;
         isConfirmed = false;

@@ -149,7 +149,7 @@ final class WaitingCalls
                     checkInterrupt("before the command was taken");
                     throw Explanations.notTaken(core, ctx);
                 }
-                if (core.session.isTurnedAwayAfter(sessionCount))
+                if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))
                 {
                     throw Explanations.turnedAway();
                 }

@@ -27,7 +27,7 @@ final class ClientMutants
             new Mutant("a client's read overtakes a command with an unknown outcome", 69, "client/ClientCore",
                 "if (Consistency.STALE != consistency && session.hasUnknown())", "if (false)"),
             new Mutant("a client opens sessions for as long as the state machine closes them", 70,
-                "client/WaitingCalls", "if (core.session.isTurnedAwayAfter(sessionCount))", "if (false)"),
+                "client/WaitingCalls", "if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))", "if (false)"),
             new Mutant("a client's command waits beyond its timeout", 70, "client/Session",
                 "window.pollExpired(nowNs, messageTimeoutNs)", "window.pollExpired(nowNs, 2 * messageTimeoutNs)"),
             new Mutant("a client tells members an address that it has lost", 70, "internal/client/ClientTransport",
