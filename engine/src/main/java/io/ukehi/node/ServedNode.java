@@ -1,6 +1,5 @@
 package io.ukehi.node;
 
-import io.ukehi.client.Outcome;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.ErrorLog;

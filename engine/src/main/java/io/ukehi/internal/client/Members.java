@@ -213,7 +213,7 @@ public final class Members
         final StringJoiner text = new StringJoiner("; ", "the endpoints lead to " + clusters.size() + " clusters: ",
             unknown + ". Data directories were swapped, or a second cluster has begun on the same addresses. The" +
             " client sends nothing until all members belong to one cluster");
-        clusters.forEach((identity, endpoints) -> text.add(String.format("%016x has %s", identity, endpoints)));
+        clusters.forEach((identity, endpoints) -> text.add(ClusterIdentities.text(identity) + " has " + endpoints));
         return text.toString();
     }
 
