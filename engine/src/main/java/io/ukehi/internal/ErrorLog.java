@@ -24,7 +24,7 @@ public final class ErrorLog implements ErrorHandler
     @Override
     public void onError(final Throwable throwable)
     {
-        add(throwable);
+        add(throwable.getClass());
         final boolean isOutermost = callers.add(Thread.currentThread());
         try
         {
@@ -48,10 +48,10 @@ public final class ErrorLog implements ErrorHandler
     }
 
     /** Counts an error without passing it on, as for a repetition of a reported one. */
-    public void add(final Throwable throwable)
+    public void add(final Class<? extends Throwable> type)
     {
         count.incrementAndGet();
-        kinds.computeIfAbsent(throwable.getClass(), kind -> new AtomicLong()).incrementAndGet();
+        kinds.computeIfAbsent(type, kind -> new AtomicLong()).incrementAndGet();
     }
 
     public long count()

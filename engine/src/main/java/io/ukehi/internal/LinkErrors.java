@@ -49,7 +49,7 @@ public final class LinkErrors implements ErrorHandler
         final Long last = lastNs.put(kind, nowNs);
         if (null != last && nowNs - last <= PAUSE_NS)
         {
-            errors.add(error);
+            errors.add(error.getClass());
         }
         else if (isUnresolved)
         {

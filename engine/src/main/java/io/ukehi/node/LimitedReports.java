@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.ukehi.internal.ErrorLog;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -25,16 +26,17 @@ final class LimitedReports
         spentNs = clock.nanoTime() - BURST * INTERVAL_NS;
     }
 
-    void report(final Throwable error)
+    /** @param error makes the exception, and is called only if the error handler gets it. */
+    <T extends Throwable> void report(final Class<T> kind, final Supplier<T> error)
     {
         final long nowNs = clock.nanoTime();
         final long savedNs = Math.min(nowNs - spentNs, BURST * INTERVAL_NS);
         if (savedNs < INTERVAL_NS)
         {
-            errors.add(error);
+            errors.add(kind);
             return;
         }
         spentNs = nowNs - savedNs + INTERVAL_NS;
-        errors.onError(error);
+        errors.onError(error.get());
     }
 }

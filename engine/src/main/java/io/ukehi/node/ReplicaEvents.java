@@ -200,7 +200,7 @@ final class ReplicaEvents extends ClientReplies
     @Override
     public void onQueryFailed(final QueryFailedException failure)
     {
-        failedQueries.report(failure);
+        failedQueries.report(QueryFailedException.class, () -> failure);
     }
 
     @Override
@@ -217,8 +217,9 @@ final class ReplicaEvents extends ClientReplies
     public void onMalformed(final long index, final long term, final int payloadLength)
     {
         refusedCount++;
-        skippedEntries.report(new ClusterException("entry " + index + " of term " + term + " is too short for its " +
-            "type, so every member skips it. No correct leader writes such an entry: keep the output of " +
-            "\"ukehi wal dump\", and check the member that led in that term"));
+        skippedEntries.report(ClusterException.class, () -> new ClusterException(
+            "entry " + index + " of term " + term + " is too short for its type, so every member skips it. No " +
+            "correct leader writes such an entry: keep the output of \"ukehi wal dump\", and check the member that " +
+            "led in that term"));
     }
 }

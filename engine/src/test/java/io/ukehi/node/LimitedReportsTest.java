@@ -11,6 +11,7 @@ class LimitedReportsTest
 {
     private final List<Throwable> reported = new ArrayList<>();
     private final ErrorLog errors = new ErrorLog(reported::add);
+    private int madeCount;
     private long nowNs = Long.MAX_VALUE;
     private final LimitedReports reports = new LimitedReports(errors, () -> nowNs);
 
@@ -20,7 +21,11 @@ class LimitedReportsTest
         reported.clear();
         for (int i = 0; i < 100; i++)
         {
-            reports.report(new IllegalStateException());
+            reports.report(IllegalStateException.class, () ->
+            {
+                madeCount++;
+                return new IllegalStateException();
+            });
         }
         return reported.size();
     }
@@ -33,5 +38,6 @@ class LimitedReportsTest
         assertEquals(1, reportedOfFloodAfter(1));
         assertEquals(LimitedReports.BURST, reportedOfFloodAfter(1000 * LimitedReports.INTERVAL_NS));
         assertEquals(400, errors.count());
+        assertEquals(2 * LimitedReports.BURST + 1, madeCount, "a report that is left out costs no exception");
     }
 }
