@@ -1,5 +1,7 @@
 package io.ukehi.internal.aeron;
 
+import java.util.random.RandomGenerator;
+
 /**
  * Stream ids of Raft groups that share a media driver and the ports of a member. Group 0 uses those of a member with
  * one group. Those of group {@code g} are less by {@code 1000 * g}, and so negative, while clients listen on positive
@@ -11,6 +13,9 @@ public final class GroupStreams
     public static final int MAX_GROUPS = 64;
 
     private static final int STEP = 1000;
+
+    /** The streams of nodes in group 0 are below this one. */
+    private static final int NODES_END = 256;
 
     private GroupStreams()
     {
@@ -33,6 +38,15 @@ public final class GroupStreams
         return streamId < STEP;
     }
 
+    /**
+     * Draws a stream for the replies to a client. A member of version 0.3.0 does not answer for its further groups on a
+     * stream that ends in the same three digits as one of its own, so this method leaves those out.
+     */
+    public static int drawForClient(final RandomGenerator random)
+    {
+        return STEP * random.nextInt(1, Integer.MAX_VALUE / STEP) + random.nextInt(NODES_END, STEP);
+    }
+
     /** The group of a stream on which nodes listen. */
     public static int groupOf(final int streamId)
     {
@@ -49,7 +63,7 @@ public final class GroupStreams
     public static boolean isWithin(final int streamId, final int first, final int length)
     {
         final long distance = (long)streamId - first;
-        return streamId < 0 || first < 0 ?
+        return streamId < 0 || first < 0 && isNodes(streamId) ?
             Math.floorMod(distance, STEP) < length : distance >= 0 && distance < length;
     }
 }

@@ -8,6 +8,7 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.aeron.Outlet;
 import java.io.IOException;
@@ -31,9 +32,6 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 public final class AeronClientPort implements ClientPort
 {
     private static final int MAX_LOST_IMAGES = 64;
-
-    /** On IPC, nodes use the streams below this one. */
-    private static final int DRAWN_STREAM_ID_MIN = 1024;
 
     /** Interval between checks of the driver while no node is heard. */
     private static final long DRIVER_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -70,7 +68,7 @@ public final class AeronClientPort implements ClientPort
         termLength = settings.termLength();
         fragmentLimit = settings.fragmentLimit();
         responseStreamId = settings.responseStreamId() > 0 ?
-            settings.responseStreamId() : ThreadLocalRandom.current().nextInt(DRAWN_STREAM_ID_MIN, Integer.MAX_VALUE);
+            settings.responseStreamId() : GroupStreams.drawForClient(ThreadLocalRandom.current());
         responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
         link = new AeronLink(settings);
         try

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -31,5 +32,17 @@ class GroupStreamsTest
         assertEquals(10, GroupStreams.of(0, 10));
         assertEquals(-1900, GroupStreams.of(2, 100));
         assertFalse(GroupStreams.isNodes(1024));
+    }
+
+    @Test
+    void shouldDrawOnlyStreamsOnWhichReleasedMembersAnswerInEveryGroup()
+    {
+        final Random random = new Random(3);
+        for (int i = 0; i < 10_000; i++)
+        {
+            final int stream = GroupStreams.drawForClient(random);
+            assertFalse(GroupStreams.isNodes(stream));
+            assertFalse(stream % 1000 >= 100 && stream % 1000 <= 227, "stream " + stream);
+        }
     }
 }

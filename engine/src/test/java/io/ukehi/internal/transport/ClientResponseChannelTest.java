@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.aeron.ChannelUri;
+import io.ukehi.internal.aeron.GroupStreams;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,22 @@ class ClientResponseChannelTest
         assertNotNull(accept("aeron:ipc", INGRESS_STREAM_ID + ClientResponseChannel.RESERVED_IPC_STREAMS));
         assertNotNull(accept("aeron:ipc", Integer.MIN_VALUE));
         assertNotNull(accept("aeron:ipc", Integer.MAX_VALUE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, GroupStreams.MAX_GROUPS - 1})
+    void shouldTakeEveryStreamThatAClientMayDrawInEveryGroup(final int group)
+    {
+        final int ingress = GroupStreams.of(group, INGRESS_STREAM_ID);
+        for (int streamId = 1024; streamId < 3024; streamId++)
+        {
+            for (final String channel : new String[]{ "aeron:ipc", "aeron:udp?endpoint=localhost:4001" })
+            {
+                assertNotNull(
+                    ClientResponseChannel.accept(channel, streamId, ingress, TERM_LENGTH), channel + " " + streamId);
+            }
+        }
+        assertNull(ClientResponseChannel.accept("aeron:ipc", INGRESS_STREAM_ID + 1, ingress, TERM_LENGTH));
     }
 
     @Test
