@@ -3,6 +3,7 @@ package io.ukehi.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.offline.BackupFile;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.node.NodeContext;
@@ -138,16 +139,26 @@ final class BackupCommand extends ClusterCommand
     /** Members that answer over HTTP, the best source of a backup first: followers, and of these the most advanced. */
     private List<HttpStatus.Answer> members(final ClientContext group)
     {
-        final List<HttpStatus.Answer> members = ask(group).stream()
+        final ClusterIdentities allowed = HttpStatus.allowedClusters(group);
+        final List<HttpStatus.Answer> answers = ask(group).stream()
             .filter(member -> null != member && group.groupId() == member.groupId())
             .sorted(Comparator
                 .comparing((HttpStatus.Answer member) -> NodeRole.FOLLOWER != member.status().role())
                 .thenComparing(member -> NodeRole.LEADER != member.status().role())
                 .thenComparing(member -> -member.status().appliedIndex()))
             .toList();
-        if (members.isEmpty())
+        if (answers.isEmpty())
         {
             throw noAnswer();
+        }
+        final List<HttpStatus.Answer> members =
+            answers.stream().filter(member -> allowed.allows(member.status().identity())).toList();
+        if (members.isEmpty())
+        {
+            throw new IllegalStateException("no member that answers over HTTP belongs to cluster " + allowed + " (" +
+                ClientContext.CLUSTER_IDENTITY_PROP_NAME + "): member " + answers.getFirst().status().nodeId() +
+                " belongs to cluster " + ClusterIdentities.text(answers.getFirst().status().identity()) +
+                ". Correct the endpoints, or the setting if the cluster was restored");
         }
         if (1 < members.stream().map(member -> member.status().identity()).filter(id -> 0 != id).distinct()
             .count())

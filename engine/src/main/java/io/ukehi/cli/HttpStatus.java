@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.internal.options.ClusterOptions;
 import io.ukehi.internal.options.LocalMember;
@@ -102,6 +103,21 @@ final class HttpStatus
     {
         final String host = address.getHostString();
         return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
+    }
+
+    /**
+     * The clusters that a client with these settings may use. A command that asks over HTTP must keep to them too.
+     *
+     * @throws io.ukehi.client.ClientConfigurationException if the setting is wrong.
+     */
+    static ClusterIdentities allowedClusters(final ClientContext context)
+    {
+        final ClusterIdentities allowed = ClusterIdentities.parse(context.clusterIdentity());
+        if (null == allowed)
+        {
+            context.conclude();
+        }
+        return allowed;
     }
 
     /** Passes the number of groups on, if a member says it over HTTP. Returns whether one has. */

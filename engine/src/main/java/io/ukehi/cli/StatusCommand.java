@@ -1,10 +1,12 @@
 package io.ukehi.cli;
 
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.internal.options.ClusterCommand;
 import io.ukehi.internal.options.Output;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer, or members belong to different clusters.")
+        "leader, a member does not answer, or members belong to different clusters, or to another one than " +
+        "ukehi.client.cluster.identity names.")
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;
@@ -32,7 +35,8 @@ final class StatusCommand extends ClusterCommand
         {
             final List<StatusSource.Group> groups = source.read();
             groups.forEach(group -> print(group, groups.size() > 1, output));
-            return groups.stream().map(StatusSource.Group::status).allMatch(
+            return groups.stream().noneMatch(StatusSource.Group::isForeign) &&
+                groups.stream().map(StatusSource.Group::status).allMatch(
                 status -> status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2) ? 0 : 1;
         }
     }
@@ -53,7 +57,13 @@ final class StatusCommand extends ClusterCommand
             System.out.print(isOneOfSeveral ? "group " + group.id() + "\n" : "");
             print(status);
         }
-        group.notes().forEach((output.isJson() ? System.err : System.out)::println);
+        final PrintStream remarks = output.isJson() ? System.err : System.out;
+        group.notes().forEach(remarks::println);
+        if (group.isForeign())
+        {
+            remarks.println(ClientContext.CLUSTER_IDENTITY_PROP_NAME + " names another cluster, " + group.allowed() +
+                ". Correct the endpoints, or the setting if the cluster was restored.");
+        }
     }
 
     static void print(final ClusterStatus status)

@@ -3,7 +3,9 @@ package io.ukehi.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.options.ClusterOptions;
 import java.util.List;
 import java.util.Objects;
@@ -33,10 +35,17 @@ final class StatusSource implements AutoCloseable
     /**
      * The status of a group.
      *
-     * @param notes lines with what members say only over HTTP.
+     * @param notes   lines with what members say only over HTTP.
+     * @param allowed the clusters that the settings name.
      */
-    record Group(int id, ClusterStatus status, List<String> notes)
+    record Group(int id, ClusterStatus status, List<String> notes, ClusterIdentities allowed)
     {
+        /** Whether a member belongs to another cluster than the settings name. */
+        boolean isForeign()
+        {
+            return status.members().stream()
+                .anyMatch(member -> 0 != member.identity() && !allowed.allows(member.identity()));
+        }
     }
 
     StatusSource(final ClusterOptions cluster)
@@ -88,6 +97,7 @@ final class StatusSource implements AutoCloseable
     private Group read(final int index)
     {
         final ClientContext context = contexts.get(index);
+        final ClusterIdentities allowed = HttpStatus.allowedClusters(context);
         final List<HttpStatus.Answer> asked =
             null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
         final List<HttpStatus.Answer> answers =
@@ -97,11 +107,11 @@ final class StatusSource implements AutoCloseable
             .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note))).toList();
         if (answers.size() == asked.size())
         {
-            return new Group(context.groupId(),
-                new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of()), notes);
+            final List<MemberStatus> members = answers.stream().map(HttpStatus.Answer::status).toList();
+            return new Group(context.groupId(), new ClusterStatus(members, List.of()), notes, allowed);
         }
         clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
-        return new Group(context.groupId(), clients[index].clusterStatus(isSilent ? 0 : timeoutNs), notes);
+        return new Group(context.groupId(), clients[index].clusterStatus(isSilent ? 0 : timeoutNs), notes, allowed);
     }
 
     @Override

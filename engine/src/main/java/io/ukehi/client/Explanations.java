@@ -83,6 +83,12 @@ final class Explanations
         }
     }
 
+    /** Why a client cannot find a leader, if that is not the cluster's fault; empty otherwise. */
+    static String noLeader(final ClientCore core)
+    {
+        return (core.clusters.isSplit() ? ": " + core.clusters.split() : "") + keys(core);
+    }
+
     private static String keys(final ClientCore core)
     {
         return Objects.requireNonNullElse(core.transport.port.keyProblems(), "");

@@ -124,7 +124,7 @@ public final class UkehiClient implements AutoCloseable
         {
             throw new UkehiClientException("no media driver to talk to: " + ex.getMessage(), ex);
         }
-        core.pushes.keyProblems(core.transport.port::keyProblems);
+        core.pushes.absence(() -> Explanations.noLeader(core));
         calls = new WaitingCalls(core, ctx);
         operator = new OperatorCalls(core, ctx, calls);
         messageTimeoutNs = ctx.messageTimeoutNs();

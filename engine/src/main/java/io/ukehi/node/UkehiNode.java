@@ -172,7 +172,8 @@ public final class UkehiNode implements AutoCloseable
      * @param offset      of the question in bytes.
      * @param length      of the question in bytes.
      * @return the answer, or the reason why there is none; never completed with an exception. A query that the member
-     * cannot answer, as when it is cut off, ends with {@link QueryCode#REJECTED_TOO_STALE} after 5 to 10 seconds.
+     * cannot answer, as when it is cut off, ends with {@link QueryCode#REJECTED_NO_LEADER} once it knows no leader, or
+     * with {@link QueryCode#REJECTED_TOO_STALE} after 5 to 10 seconds.
      */
     public CompletableFuture<QueryResult> query(
         final Consistency consistency,

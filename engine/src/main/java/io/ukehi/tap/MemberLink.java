@@ -206,7 +206,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         }
         if (!named.allows(reply.identity()) || !isOfHistory(reply.identity()) && !isSuccessor(reply))
         {
-            return 0 == reply.identity() ? "belongs to no cluster yet" : "belongs to another cluster";
+            return 0 == reply.identity() ? "belongs to no cluster yet" : named.allows(reply.identity()) ?
+                "belongs to another cluster" : "belongs to cluster " + ClusterIdentities.text(reply.identity()) +
+                ", and " + ClientContext.CLUSTER_IDENTITY_PROP_NAME + " names " + named;
         }
         final boolean isFirstRound = triedCount < members.count() - 1;
         final short code = reply.codeRaw();

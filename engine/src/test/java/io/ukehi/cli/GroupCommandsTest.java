@@ -270,6 +270,35 @@ class GroupCommandsTest
     }
 
     @Test
+    void shouldKeepToTheNamedClusterAlsoOverHttp()
+    {
+        run(0, "put", "a", "1");
+        run(0, "put", "b", "1");
+        final String own = run(0, "status").lines().filter(line -> line.startsWith("cluster "))
+            .map(line -> line.substring("cluster ".length())).collect(Collectors.joining(","));
+        final Path file = directory.resolve("all.backup");
+        try
+        {
+            System.setProperty(ClientContext.CLUSTER_IDENTITY_PROP_NAME, "0123456789abcdef");
+            assertTrue(run(1, "status").contains("names another cluster, 0123456789abcdef"));
+            assertTrue(run(1, "backup", file.toString(), "--token", TOKEN).contains(
+                "no member that answers over HTTP belongs to cluster 0123456789abcdef"));
+            assertFalse(Files.exists(file));
+
+            System.setProperty(ClientContext.CLUSTER_IDENTITY_PROP_NAME, "abc");
+            assertTrue(run(1, "status").contains("16 hexadecimal digits"));
+
+            System.setProperty(ClientContext.CLUSTER_IDENTITY_PROP_NAME, own);
+            run(0, "status");
+            run(0, "backup", file.toString(), "--token", TOKEN);
+        }
+        finally
+        {
+            System.clearProperty(ClientContext.CLUSTER_IDENTITY_PROP_NAME);
+        }
+    }
+
+    @Test
     void shouldKnowTheSettingsOfThisMachinesMember() throws Exception
     {
         final Path config = Files.writeString(directory.resolve("node.properties"),

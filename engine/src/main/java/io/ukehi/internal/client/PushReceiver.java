@@ -9,7 +9,6 @@ import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.BitUtil;
@@ -40,7 +39,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private static final int PATIENCE = 4;
 
     /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
-    Supplier<String> keyProblems = () -> null;
+    Supplier<String> absence = () -> "";
     private final PushListener listener;
     private final Consumer<Throwable> failures;
     private final StreamReceiver receiver;
@@ -305,7 +304,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         }
         if (0 == connects)
         {
-            return "the client looks for a leader" + Objects.requireNonNullElse(keyProblems.get(), "");
+            return "the client looks for a leader" + absence.get();
         }
         return null == refusal && receiver.silenceNs(nowNs) > PATIENCE * intervalNs ?
             "the leader does not answer: it may run a version without messages to clients" : refusal;

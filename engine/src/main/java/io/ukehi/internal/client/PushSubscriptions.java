@@ -18,7 +18,7 @@ public final class PushSubscriptions
     private final StreamReceiver.Requests link;
     private final long intervalNs;
     private final Consumer<Throwable> failures;
-    private Supplier<String> keyProblems = () -> null;
+    private Supplier<String> absence = () -> "";
     private PushReceiver ofSession;
     private int lastOrdinal;
     private long identity;
@@ -68,10 +68,10 @@ public final class PushSubscriptions
         identity = ofCluster;
     }
 
-    /** Lets later subscriptions quote {@link ClientPort#keyProblems()} while they have no leader. */
-    public void keyProblems(final Supplier<String> problems)
+    /** Sets the text with which later subscriptions explain why they have no leader. */
+    public void absence(final Supplier<String> reasons)
     {
-        keyProblems = problems;
+        absence = reasons;
     }
 
     private PushReceiver add(
@@ -84,7 +84,7 @@ public final class PushSubscriptions
     {
         final PushReceiver receiver = new PushReceiver(
             ++lastOrdinal, kind, id, from, filterOffset, filter, link, intervalNs, listener, failures);
-        receiver.keyProblems = keyProblems;
+        receiver.absence = absence;
         receivers.add(receiver);
         return receiver;
     }
