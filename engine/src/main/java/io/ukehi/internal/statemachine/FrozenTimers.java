@@ -100,12 +100,14 @@ final class FrozenTimers implements SnapshotTask
             final long timerId = isLive && isRemoved ? Math.min(live.first(), removed.first()) :
                 isLive ? live.first() : removed.first();
             final boolean isLiveNow = isLive && timerId == live.first();
+            // Once the walk has passed a new timer, nothing else would take it out of the set.
+            final boolean isAdded = isLiveNow && added.remove(timerId, live.second());
             if (isRemoved && timerId == removed.first())
             {
                 put(removed);
                 isRemoved = removed.next();
             }
-            else if (!added.contains(timerId, live.second()))
+            else if (!isAdded)
             {
                 put(live);
             }

@@ -17,13 +17,20 @@ import java.util.Arrays;
  *  +-------+-------+--------------------------------------------+
  * </pre>
  * The pair of a node's first child does not count: everything below the second one is there. A node that is at most a
- * third full joins a neighbour if both fit into one, so at least about a third of the memory is in use. A full node at
- * the right end does not split in halves, because pairs often come in rising order.
+ * third full joins a neighbour if both fit into one, and otherwise evens out with it. A full node splits in halves,
+ * except at the right end of the tree, because pairs often come in rising order. So every node but the last one of its
+ * level is more than a third full.
  * <p>
  * O(log n). Allocates only to grow beyond its greatest size so far, 64 KiB at a time. Owned by one thread.
  */
 final class PairSet
 {
+    /**
+     * Most bytes for each pair of the greatest size so far, apart from 64 KiB for the whole set. A leaf of 1 KiB has at
+     * least 22 pairs, and another node at least 15 children: 1024 / 22 * 15 / 14 is just below this.
+     */
+    static final int MAX_PAIR_LENGTH = 50;
+
     private static final int NODE_SHIFT = 7;
     private static final int CHUNK_SHIFT = 6;
     private static final int CHUNK_MASK = (1 << CHUNK_SHIFT) - 1;
@@ -119,11 +126,6 @@ final class PairSet
         return true;
     }
 
-    boolean contains(final long first, final long second)
-    {
-        return 0 != size && locate(first, second);
-    }
-
     /** Adds a pair. Returns false if it is there already. */
     boolean add(final long first, final long second)
     {
@@ -151,7 +153,7 @@ final class PairSet
                 return true;
             }
             final int right = newNode(level(node));
-            final int leftCount = slot == count ? count : count / 2;
+            final int leftCount = slot == count && isAtRightEnd(depth) ? count : count / 2;
             moveSlots(node, leftCount, right, 0, count - leftCount);
             putCount(node, leftCount);
             putCount(right, count - leftCount);
@@ -168,6 +170,19 @@ final class PairSet
             newChild = right;
         }
         growRoot(newFirst, newSecond, newChild);
+        return true;
+    }
+
+    /** Whether the node at a depth of the path is the last one of its level. */
+    private boolean isAtRightEnd(final int depth)
+    {
+        for (int i = 0; i < depth; i++)
+        {
+            if (pathSlots[i] + 1 < count(pathNodes[i]))
+            {
+                return false;
+            }
+        }
         return true;
     }
 
@@ -202,7 +217,7 @@ final class PairSet
         return true;
     }
 
-    /** Joins a child with a neighbour if it has become small. Returns whether the parent has lost a child. */
+    /** Joins or evens out a child that has become small. Returns whether the parent has lost a child. */
     private boolean join(final int parent, final int slot)
     {
         final int node = child(parent, slot);
@@ -228,6 +243,10 @@ final class PairSet
             join(parent, slot - 1, child(parent, slot - 1), node);
             return true;
         }
+        if (count(parent) > 1)
+        {
+            evenOut(parent, Math.max(0, slot - 1));
+        }
         return false;
     }
 
@@ -235,18 +254,52 @@ final class PairSet
     {
         final int leftCount = count(left);
         final int rightCount = count(right);
+        restoreFirstPair(parent, leftSlot + 1);
         moveSlots(right, 0, left, leftCount, rightCount);
-        if (level(left) > 0 && rightCount > 0)
-        {
-            // From now on the pair of the first child on the right counts.
-            final int from = SLOTS + (leftSlot + 1) * INNER_STRIDE;
-            final int to = SLOTS + leftCount * INNER_STRIDE;
-            put(left, to, get(parent, from));
-            put(left, to + 1, get(parent, from + 1));
-        }
         putCount(left, leftCount + rightCount);
         free(right);
         removeSlot(parent, leftSlot + 1);
+    }
+
+    /** Gives each of two neighbours, which do not fit into one node, half of their slots. */
+    private void evenOut(final int parent, final int leftSlot)
+    {
+        final int left = child(parent, leftSlot);
+        final int right = child(parent, leftSlot + 1);
+        final int leftCount = count(left);
+        final int rightCount = count(right);
+        final int half = (leftCount + rightCount) / 2;
+        final int moved = Math.abs(leftCount - half);
+        restoreFirstPair(parent, leftSlot + 1);
+        if (leftCount < half)
+        {
+            moveSlots(right, 0, left, leftCount, moved);
+            moveSlots(right, moved, right, 0, rightCount - moved);
+        }
+        else
+        {
+            moveSlots(right, 0, right, moved, rightCount);
+            moveSlots(left, half, right, 0, moved);
+        }
+        putCount(left, half);
+        putCount(right, leftCount + rightCount - half);
+        copyPair(right, SLOTS, parent, SLOTS + (leftSlot + 1) * INNER_STRIDE);
+    }
+
+    /** The first child of a node is about to get another slot, in which its pair counts. The parent has that pair. */
+    private void restoreFirstPair(final int parent, final int slot)
+    {
+        final int node = child(parent, slot);
+        if (level(node) > 0)
+        {
+            copyPair(parent, SLOTS + slot * INNER_STRIDE, node, SLOTS);
+        }
+    }
+
+    private void copyPair(final int from, final int fromAt, final int to, final int toAt)
+    {
+        put(to, toAt, get(from, fromAt));
+        put(to, toAt + 1, get(from, fromAt + 1));
     }
 
     /** Remembers the path to where a pair is or belongs. Returns whether it is there. */

@@ -18,6 +18,12 @@ public final class Timers
     /** Instead of a deadline: no timer is pending. A timer with this deadline never fires. */
     public static final long NEVER = Long.MAX_VALUE;
 
+    /**
+     * Most bytes of heap for a timer. It is in two sets, by id and by deadline. While a snapshot is written,
+     * {@link FrozenTimers} may have every timer of the snapshot in a third set, and every present one in a fourth.
+     */
+    public static final int MAX_HEAP_LENGTH = 4 * PairSet.MAX_PAIR_LENGTH;
+
     /** Bytes of a timer in a snapshot. */
     static final int ENCODED_LENGTH = 2 * Long.BYTES;
 
