@@ -9,10 +9,11 @@
 
   Version 1 is that of commit 6b53c6c. Version 2, that of df1db305, appends the identity of the sender's cluster and the
   sender's life to every block. Version 3, since c5db6af,
-  appends the sender's term, log, disk and monotonic time to Introduction.
+  appends the sender's term, log, disk and monotonic time to Introduction. Version 4 appends its capacities for timers and
+  kept replies.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="3" semanticVersion="1.2"
+                   package="io.ukehi.codecs.peer" id="1" version="4" semanticVersion="1.3"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -289,5 +290,7 @@
         <field name="isDoubtful" id="31" type="Flag" sinceVersion="3" description="YES: the sender may have lost entries"/>
         <field name="isLogShort" id="29" type="Flag" sinceVersion="3" description="YES: knownLife began without committed entries that the life before had acknowledged"/>
         <field name="isDiskSlow" id="30" type="Flag" sinceVersion="3" description="YES: the sender's disk is slow, so it should not lead"/>
+        <field name="timerCapacity" id="34" type="int32" sinceVersion="4" description="Pending timers for which the sender has memory; 2^31 - 1 for no limit, 0 if it does not say"/>
+        <field name="replyCapacity" id="35" type="int64" sinceVersion="4" description="Bytes of kept replies for which the sender has memory; 2^63 - 1 for no limit, 0 if it does not say"/>
     </sbe:message>
 </sbe:messageSchema>

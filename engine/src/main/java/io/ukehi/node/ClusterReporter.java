@@ -151,6 +151,22 @@ final class ClusterReporter implements ClusterListener
             "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)");
     }
 
+    @Override
+    public void onLittleTimerMemory(final int capacity, final int timerLimit)
+    {
+        report.accept("member " + memberId + " has room for " + capacity + " pending timers, and its group may hold " +
+            timerLimit + ": the member may run out of heap. Give it the heap (-Xmx) and the ukehi.timer.limit of the " +
+            "others. The limit falls when no member has room for it");
+    }
+
+    @Override
+    public void onLittleReplyMemory(final long capacity, final long replyLimit)
+    {
+        report.accept("member " + memberId + " has room for " + mebibytes(capacity) + " of kept replies, and its " +
+            "group may keep " + mebibytes(replyLimit) + ": the member may run out of heap. Give it the heap (-Xmx) " +
+            "of the others. The limit falls when no member has room for it");
+    }
+
     private static String mebibytes(final long bytes)
     {
         return String.format("%.1f MiB", bytes / (double)(1 << 20));

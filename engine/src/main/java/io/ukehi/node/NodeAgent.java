@@ -325,6 +325,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
         counters.set(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
         counters.set(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
+        counters.set(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
+        counters.set(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */

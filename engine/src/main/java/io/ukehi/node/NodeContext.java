@@ -564,6 +564,23 @@ public final class NodeContext
         return settings.intOf(COMMAND_QUEUE_LENGTH);
     }
 
+    public static final String TIMER_LIMIT_PROP_NAME = "ukehi.timer.limit";
+    static final Setting<Long> TIMER_LIMIT = ALL.number(TIMER_LIMIT_PROP_NAME, 0, 0, NodeMemory.MAX_TIMER_LIMIT);
+
+    /**
+     * Pending timers for which this member has memory; 0 for as many as always fit into a quarter of the group's heap.
+     * The members agree on the lowest value.
+     */
+    public NodeContext timerLimit(final int value)
+    {
+        return set(TIMER_LIMIT, value);
+    }
+
+    public int timerLimit()
+    {
+        return settings.intOf(TIMER_LIMIT);
+    }
+
     public static final String PUSH_RETENTION_PROP_NAME = "ukehi.push.retention";
     static final Setting<Long> PUSH_RETENTION = ALL.size(
         PUSH_RETENTION_PROP_NAME, SessionLimits.DEFAULT.pushRetention(), 0, 1 << 30);
@@ -1395,7 +1412,7 @@ public final class NodeContext
         return new ReplicaLimits(
             applyLimit(), pendingLimit(), maxReplyLength(),
             FencingToken.MAX_PART, sessionLimits(), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT,
-            pendingLength());
+            pendingLength(), NodeMemory.timerLimit(this));
     }
 
     DriverSettings driverSettings()

@@ -123,7 +123,13 @@ public final class NodeCounters implements AutoCloseable
         STATE_LIMIT,
 
         /** At the leader: age in milliseconds of the oldest entry that a learner lacks; otherwise 0. */
-        LEARNER_DELAY_MS;
+        LEARNER_DELAY_MS,
+
+        /** Pending timers of the state machine. */
+        TIMER_COUNT,
+
+        /** Number of pending timers at which the members refuse a new one. */
+        TIMER_LIMIT;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -253,6 +259,8 @@ public final class NodeCounters implements AutoCloseable
             case STATE_LIMIT -> to.gauge("ukehi_state_limit_bytes", "Limit of the state; -1 if none", value);
             case LEARNER_DELAY_MS -> to.gauge(
                 "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
+            case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
+            case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {

@@ -2,6 +2,8 @@ package io.ukehi.node;
 
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.Timers;
+import io.ukehi.statemachine.Services;
 
 /**
  * Divides the memory of the process. What a node needs of the direct memory follows from its settings, and the state
@@ -9,6 +11,9 @@ import io.ukehi.internal.statemachine.Pushes;
  */
 final class NodeMemory
 {
+    /** Leaves a place for the timer {@link Services#SPARE_TIMER_ID}. */
+    static final int MAX_TIMER_LIMIT = Services.MAX_TIMERS - 1;
+
     /** Two for queries of clients, and one for those of the embedding program. */
     private static final int READ_QUEUES = 3;
     /** Buffers through which the node reads its log, each for the longest command. */
@@ -32,6 +37,13 @@ final class NodeMemory
     static long keptRepliesLength(final NodeContext context)
     {
         return Math.min(MAX_KEPT_REPLIES_LENGTH, heapLength(context) / 4);
+    }
+
+    /** Pending timers for which this member has heap, at {@link Timers#MAX_HEAP_LENGTH} bytes each. */
+    static int timerLimit(final NodeContext context)
+    {
+        return 0 != context.timerLimit() ? context.timerLimit() :
+            Math.clamp(heapLength(context) / 4 / Timers.MAX_HEAP_LENGTH, 1, MAX_TIMER_LIMIT);
     }
 
     /** Bytes of heap for the replies that clients have not read yet. */

@@ -22,8 +22,11 @@ public interface Services
     /** Greatest number of topics. */
     int MAX_TOPICS = 64 * 1024;
 
-    /** Most timers that can be pending. */
+    /** Upper bound of {@link #timerLimit()}. */
     int MAX_TIMERS = 16 * 1024 * 1024;
+
+    /** The one timer that can be set at the limit on which the members have agreed, such as for housekeeping. */
+    long SPARE_TIMER_ID = Long.MAX_VALUE;
 
     /**
      * Sends a message to a client. The client gets the messages of its session in order, each once, also if the leader
@@ -57,14 +60,27 @@ public interface Services
      * at or after the deadline. Timers fire by deadline, and those of one deadline by id. They survive changes of the
      * leader, restarts and snapshots.
      * <p>
-     * Allocates nothing, unless there are more timers than ever before. A pending timer takes about 50 bytes of heap.
+     * Allocates nothing, unless there are more timers than ever before. A pending timer takes about 50 bytes of heap,
+     * and at most 200 while a snapshot is written.
      *
      * @param timerId    chosen by the state machine. If a timer with this id is pending, it gets the new deadline.
      * @param deadlineNs cluster time in nanoseconds since the epoch, as {@link CommandHeader#clusterTimeNs()}. If it
      *                   has passed, the timer fires soon.
-     * @return false if {@link #MAX_TIMERS} others are pending. Then there is no new timer.
+     * @return false if the timer is new and {@link #timerLimit()} others are pending. Then there is no new timer. See
+     *         also {@link #SPARE_TIMER_ID}.
      */
     boolean schedule(long timerId, long deadlineNs);
+
+    /**
+     * Number of pending timers at which {@link #schedule} refuses a new one. The members agree on it from their
+     * settings {@code ukehi.timer.limit}, so it may change between two entries. Timers above a lowered limit stay.
+     *
+     * @return 1 or more; {@link #MAX_TIMERS} until the members have agreed.
+     */
+    default int timerLimit()
+    {
+        return MAX_TIMERS;
+    }
 
     /**
      * Cancels a timer. It does not fire any more.

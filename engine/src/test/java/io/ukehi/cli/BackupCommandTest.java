@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCommand;
@@ -19,6 +20,7 @@ import io.ukehi.node.UkehiNode;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.tap.LogListener;
@@ -187,6 +189,27 @@ class BackupCommandTest
             }
         }
         return state;
+    }
+
+    /** A member that has not been heard prevents a new agreement. */
+    @Test
+    void shouldKeepTheLimitOfTimersWhenRestoredWithoutAMember() throws Exception
+    {
+        launchAll(members(0), root.resolve("old"));
+        assertEquals(0, run("put", "key", "old", "-e", endpoints(0), "--timeout", "30"), () -> printed);
+        await(() -> nodes[0].counter(NodeCounters.Kind.APPLIED_INDEX) > 1);
+        final long limit = nodes[0].counter(NodeCounters.Kind.TIMER_LIMIT);
+        assertTrue(limit < Services.MAX_TIMERS);
+        final String file = root.resolve("backup").toString();
+        assertEquals(0, run("backup", file, "-e", endpoint(0, 1), "--token", TOKEN), () -> printed);
+        CloseHelper.closeAll(nodes);
+
+        final Path directory = root.resolve("new");
+        assertEquals(0, run("restore", file, "--members", members(6), "--directory", directory.toString()));
+        final UkehiNode node = launch(1, members(6), directory.resolve("node-1"), new KvStateMachine());
+        await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > 1 &&
+            node.counter(NodeCounters.Kind.TIMER_LIMIT) > 0 && NodeRole.RECOVERING != node.role());
+        assertEquals(limit, node.counter(NodeCounters.Kind.TIMER_LIMIT));
     }
 
     @Test

@@ -122,6 +122,7 @@ final class TimerProcess implements StateMachine
     public static void main(final String[] args)
     {
         // Snapshots with many pending timers.
-        CounterProcess.run(CounterProcess.context(args).stateMachine(new TimerProcess()).snapshotEntries(500));
+        CounterProcess.run(CounterProcess.context(args).stateMachine(new TimerProcess()).snapshotEntries(500)
+            .timerLimit(MAX_TIMERS));
     }
 }

@@ -1,6 +1,8 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.Configuration;
+import java.util.Arrays;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides what all members must do alike. The leader writes it into the {@link Configuration}, so that it is in force
@@ -10,6 +12,8 @@ import io.ukehi.internal.raft.Configuration;
  * counts. There is no limit until all members have a version that knows it. A limit stays while any member has that
  * much memory. A member that returns with less gets a warning, and the others continue. The limit rises when all
  * members have more, and falls when no member has that much.
+ * <p>
+ * <b>The number of pending timers</b> and <b>the bytes of kept replies</b> have limits by the same rule.
  * <p>
  * <b>The version of the state machine's rules</b>: the highest one that all members know. It never falls, because the
  * state may depend on it.
@@ -57,21 +61,42 @@ final class Agreement
         return agreedCommandLength;
     }
 
-    /** The limit that the leader writes. */
-    long stateLimit(final Configuration current)
+    /** The configuration with the limits that the leader writes. */
+    Configuration withLimits(final Configuration current)
     {
-        long least = config.stateCapacity;
-        long most = config.stateCapacity;
+        final Configuration limited = current.withStateLimit(
+            limit(current, current.stateLimit(), config.stateCapacity, peer -> peer.stateCapacity));
+        if (!Arrays.stream(current.members()).allMatch(this::knowsHeapLimits))
+        {
+            return limited;
+        }
+        return limited.withHeapLimits(
+            (int)limit(current, current.timerLimit(), config.timerCapacity, peer -> peer.timerCapacity),
+            limit(current, current.replyLimit(), config.replyCapacity, peer -> peer.replyCapacity));
+    }
+
+    /** A silent member may be of an older version, also in a new cluster. */
+    private boolean knowsHeapLimits(final int id)
+    {
+        final Peer peer = peers.of(id);
+        return id == config.nodeId || peer.isIntroduced && 0 != peer.timerCapacity && 0 != peer.replyCapacity;
+    }
+
+    private long limit(
+        final Configuration current, final long inForce, final long ownCapacity, final ToLongFunction<Peer> capacity)
+    {
+        long least = ownCapacity;
+        long most = ownCapacity;
         for (final int id : current.members())
         {
             final Peer peer = peers.of(id);
             if (id != config.nodeId && peer.isIntroduced)
             {
-                least = Math.min(least, peer.stateCapacity);
-                most = Math.max(most, peer.stateCapacity);
+                least = Math.min(least, capacity.applyAsLong(peer));
+                most = Math.max(most, capacity.applyAsLong(peer));
             }
         }
-        return least > current.stateLimit() || most < current.stateLimit() ? least : current.stateLimit();
+        return least > inForce || most < inForce ? least : inForce;
     }
 
     /**

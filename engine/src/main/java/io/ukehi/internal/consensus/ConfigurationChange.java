@@ -171,7 +171,7 @@ final class ConfigurationChange
         {
             CoverageMark.RULES_RAISED.hit();
         }
-        return of.withRulesVersion(rulesVersion).withStateLimit(state.agreement.stateLimit(of));
+        return state.agreement.withLimits(of.withRulesVersion(rulesVersion));
     }
 
     /** Whether all members are known to be of a version whose clusters have an identity. */

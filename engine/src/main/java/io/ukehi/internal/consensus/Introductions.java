@@ -122,6 +122,8 @@ final class Introductions
         peer.membersIndex = state.membership.index();
         peer.membersDigest = introduction.membersDigest;
         peer.stateCapacity = introduction.stateCapacity;
+        peer.timerCapacity = introduction.timerCapacity;
+        peer.replyCapacity = introduction.replyCapacity;
         peer.rulesVersion = introduction.rulesVersion;
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
@@ -203,6 +205,8 @@ final class Introductions
         own.priority = state.config.priority;
         own.clientPort = state.config.clientPort;
         own.stateCapacity = state.config.stateCapacity;
+        own.timerCapacity = state.config.timerCapacity;
+        own.replyCapacity = state.config.replyCapacity;
         own.maxCommandLength = state.config.maxCommandLength;
         own.rulesVersion = state.config.rulesVersion;
         own.isDiskFull = state.log.isFull();

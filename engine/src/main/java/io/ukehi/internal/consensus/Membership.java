@@ -178,10 +178,10 @@ final class Membership
         return configurations[0].identity();
     }
 
-    /** The committed limit of state. */
-    long committedStateLimit()
+    /** The newest configuration that is known to be committed. */
+    Configuration committed()
     {
-        return configurations[0].stateLimit();
+        return configurations[0];
     }
 
     /** Digest of the ids of the present voters. */

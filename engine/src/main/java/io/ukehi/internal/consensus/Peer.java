@@ -45,6 +45,9 @@ final class Peer
     long membersIndex;
     long membersDigest;
     long stateCapacity = Configuration.NO_STATE_LIMIT;
+    /** Both are 0 if its version knows no such limits, and cannot read a configuration that has them. */
+    int timerCapacity;
+    long replyCapacity;
     int maxCommandLength;
     int rulesVersion;
     /** As a leader; less than any priority until it is known. */

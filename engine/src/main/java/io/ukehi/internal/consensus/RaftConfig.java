@@ -48,6 +48,10 @@ public final class RaftConfig
     public int clientPort;
     /** Bytes of state for which this member has memory. */
     public long stateCapacity = Configuration.NO_STATE_LIMIT;
+    /** Pending timers for which this member has memory, 1 or more. */
+    public int timerCapacity = Configuration.NO_TIMER_LIMIT;
+    /** Bytes of the sessions' kept replies for which this member has memory, 1 or more. */
+    public long replyCapacity = Configuration.NO_REPLY_LIMIT;
     /** Highest version of its rules that the state machine knows. */
     public int rulesVersion;
     /** Longest command that this member accepts, in bytes; 0 if unknown. */

@@ -69,7 +69,8 @@ final class RaftState
     private int leaderId = RaftListener.NO_LEADER;
     private long commitIndex;
     private long identity;
-    private long stateLimit = Configuration.NO_STATE_LIMIT;
+    /** The configuration whose limits were last compared with the memory of this member. */
+    private Configuration limits = Configuration.NONE;
     private long damageSinceNs;
     private long damageNs;
     private boolean isDamageFelt;
@@ -336,7 +337,7 @@ final class RaftState
             log.onCommit(index);
             membership.onCommitted(index);
             learnIdentity();
-            learnStateLimit();
+            learnLimits();
         }
     }
 
@@ -355,18 +356,28 @@ final class RaftState
         }
     }
 
-    /** Tells the operator if the members have agreed on more state than this one has memory for. */
-    private void learnStateLimit()
+    /** Tells the operator if the members have agreed on a limit that this one has no memory for. */
+    private void learnLimits()
     {
-        final long committed = membership.committedStateLimit();
-        if (committed != stateLimit)
+        final Configuration before = limits;
+        limits = membership.committed();
+        if (isNewExcess(before.stateLimit(), limits.stateLimit(), Configuration.NO_STATE_LIMIT, config.stateCapacity))
         {
-            stateLimit = committed;
-            if (Configuration.NO_STATE_LIMIT != committed && committed > config.stateCapacity)
-            {
-                cluster.onLittleMemory(config.stateCapacity, committed);
-            }
+            cluster.onLittleMemory(config.stateCapacity, limits.stateLimit());
         }
+        if (isNewExcess(before.timerLimit(), limits.timerLimit(), Configuration.NO_TIMER_LIMIT, config.timerCapacity))
+        {
+            cluster.onLittleTimerMemory(config.timerCapacity, limits.timerLimit());
+        }
+        if (isNewExcess(before.replyLimit(), limits.replyLimit(), Configuration.NO_REPLY_LIMIT, config.replyCapacity))
+        {
+            cluster.onLittleReplyMemory(config.replyCapacity, limits.replyLimit());
+        }
+    }
+
+    private static boolean isNewExcess(final long before, final long limit, final long noLimit, final long capacity)
+    {
+        return limit != before && limit != noLimit && limit > capacity;
     }
 
     /** Sets the directory's record of the cluster, before any message is sent. */
@@ -377,7 +388,7 @@ final class RaftState
         cluster = newListener;
         identity = memory.identity();
         learnIdentity();
-        learnStateLimit();
+        learnLimits();
         sender.speakAs(identity, config.incarnation);
     }
 

@@ -139,7 +139,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         throws IOException
     {
         final Configuration members = configuration.withIdentity(identity)
-            .withRulesVersion(Configuration.decode(backup.manifest().members()).rulesVersion());
+            .succeeding(Configuration.decode(backup.manifest().members()));
         final SnapshotManifest manifest = backup.manifest().withMembers(members.toBytes());
         try (FileStorage storage = FileStorage.open(directory);
             FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));

@@ -224,7 +224,7 @@ public final class QuorumRecovery
             throw new StorageException("this is the directory of member " + memberId + ", which is not among the " +
                 "new voters. Add it later, with an empty directory");
         }
-        return next.withRulesVersion(before.rulesVersion());
+        return next.succeeding(before);
     }
 
     /** The newest configuration of the log up to an index, or of the snapshot that it follows; null if none. */

@@ -115,4 +115,24 @@ public interface ClusterListener
     default void onLittleMemory(final long capacity, final long stateLimit)
     {
     }
+
+    /**
+     * The members have agreed on more pending timers than this member has memory for.
+     *
+     * @param capacity   timers that this member has memory for.
+     * @param timerLimit timers that the members have agreed to hold at most.
+     */
+    default void onLittleTimerMemory(final int capacity, final int timerLimit)
+    {
+    }
+
+    /**
+     * The members have agreed to keep more replies than this member has memory for.
+     *
+     * @param capacity   bytes of replies that this member has memory for.
+     * @param replyLimit bytes of replies that the members have agreed to keep at most.
+     */
+    default void onLittleReplyMemory(final long capacity, final long replyLimit)
+    {
+    }
 }

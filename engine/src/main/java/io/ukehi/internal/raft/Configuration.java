@@ -18,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * directory was created. A member that returns with another log has lost what it had acknowledged, and must not vote as
  * before. A log id of 0 is unknown; the leader adds it later. The first leader draws the <b>identity</b> of the
  * cluster, which never changes. The <b>state limit</b> is the greatest state that the members have agreed to hold.
+ * The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state.
  */
 public final class Configuration
 {
@@ -37,6 +38,12 @@ public final class Configuration
     /** Value of {@link #stateLimit()} if there is no limit. */
     public static final long NO_STATE_LIMIT = Long.MAX_VALUE;
 
+    /** Value of {@link #timerLimit()} if the members have agreed on none. */
+    public static final int NO_TIMER_LIMIT = Integer.MAX_VALUE;
+
+    /** Value of {@link #replyLimit()} if the members have agreed on none. */
+    public static final long NO_REPLY_LIMIT = Long.MAX_VALUE;
+
     /** Log id that is not known yet. */
     public static final long NO_LOG = 0;
 
@@ -48,9 +55,9 @@ public final class Configuration
     private final Cluster cluster;
 
     /** What all members have in common. */
-    record Cluster(long identity, long stateLimit, int rulesVersion)
+    record Cluster(long identity, long stateLimit, int rulesVersion, int timerLimit, long replyLimit)
     {
-        static final Cluster NONE = new Cluster(0, NO_STATE_LIMIT, 0);
+        static final Cluster NONE = new Cluster(0, NO_STATE_LIMIT, 0, NO_TIMER_LIMIT, NO_REPLY_LIMIT);
     }
 
     /** What is known of a member beside its part. */
@@ -376,6 +383,18 @@ public final class Configuration
         return cluster.stateLimit;
     }
 
+    /** Pending timers that the members have agreed to hold at most, 1 or more; or {@link #NO_TIMER_LIMIT}. */
+    public int timerLimit()
+    {
+        return cluster.timerLimit;
+    }
+
+    /** Bytes of replies that all sessions together may keep, 1 or more; or {@link #NO_REPLY_LIMIT}. */
+    public long replyLimit()
+    {
+        return cluster.replyLimit;
+    }
+
     /** Version of the state machine's rules that is in force. */
     public int rulesVersion()
     {
@@ -385,19 +404,34 @@ public final class Configuration
     /** The same members, of a cluster that has an identity. */
     public Configuration withIdentity(final long newIdentity)
     {
-        return withCluster(new Cluster(newIdentity, cluster.stateLimit, cluster.rulesVersion));
+        return withCluster(new Cluster(newIdentity, stateLimit(), rulesVersion(), timerLimit(), replyLimit()));
     }
 
     /** The same members, with another limit; only of a cluster that has an identity. */
     public Configuration withStateLimit(final long newStateLimit)
     {
-        return withCluster(new Cluster(cluster.identity, newStateLimit, cluster.rulesVersion));
+        return withCluster(new Cluster(identity(), newStateLimit, rulesVersion(), timerLimit(), replyLimit()));
     }
 
     /** The same members, with another version of the rules. */
     public Configuration withRulesVersion(final int newRulesVersion)
     {
-        return withCluster(new Cluster(cluster.identity, cluster.stateLimit, newRulesVersion));
+        return withCluster(new Cluster(identity(), stateLimit(), newRulesVersion, timerLimit(), replyLimit()));
+    }
+
+    /** The same members, with other limits of timers and kept replies. Older versions cannot read any limit. */
+    public Configuration withHeapLimits(final int newTimerLimit, final long newReplyLimit)
+    {
+        return withCluster(new Cluster(identity(), stateLimit(), rulesVersion(), newTimerLimit, newReplyLimit));
+    }
+
+    /**
+     * The same members, with the rules and the limits of timers and replies under which another cluster has left its
+     * state. The new cluster applies commands before its leader has heard all members, and needs limits meanwhile.
+     */
+    public Configuration succeeding(final Configuration earlier)
+    {
+        return withRulesVersion(earlier.rulesVersion()).withHeapLimits(earlier.timerLimit(), earlier.replyLimit());
     }
 
     /** The same members, with the identity and agreements of another configuration. */

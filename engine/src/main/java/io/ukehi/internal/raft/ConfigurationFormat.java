@@ -12,29 +12,38 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The bytes of a {@link Configuration}, in entries and in snapshots.
  * <pre>
- *   0         1         2        3          4      8          16            24
- *  +---------+---------+--------+----------+------+----------+-------------+-----------------+-------------- - -
- *  | version | old     | voters | learners | rules| identity | state limit | ids, int32 each:| for each member, by
- *  | = 4     | voters  |        |          | int32| int64    | int64       | old, new, learn.| rising id: int64 log id,
- *  |         |         |        |          |      |          |             |                 | uint8 flags, uint16
- *  |         |         |        |          |      |          |             |                 | length, ASCII endpoint
- *  +---------+---------+--------+----------+------+----------+-------------+-----------------+-------------- - -
+ *   0         1        2        3          4       8          16            24            28            36
+ *  +---------+--------+--------+----------+-------+----------+-------------+-------------+-------------+- -
+ *  | version | old    | voters | learners | rules | identity | state limit | timer limit | reply limit |
+ *  | = 5     | voters |        |          | int32 | int64    | int64       | int32       | int64       |
+ *  +---------+--------+--------+----------+-------+----------+-------------+-------------+-------------+- -
+ *   36
+ *  +--------------------+----------------------------------------------------------+
+ *  | ids, int32 each:   | for each member, by rising id:                           |
+ *  | old, new, learners | int64 log id, uint8 flags, uint16 length, ASCII endpoint |
+ *  +--------------------+----------------------------------------------------------+
  * </pre>
- * Little-endian; the ids of each set rise. A set of old voters that is not empty makes the configuration joint. Version
- * 3 is the same with rules 0. Version 2 has neither identity nor state limit; it is written while the cluster has no
- * identity and the rules are 0. Version 1 has no log ids and no flags either. Flag 1: a learner that votes again when
- * it is back.
+ * Little-endian; the ids of each set rise. A set of old voters that is not empty makes the configuration joint. Flag 1:
+ * a learner that votes again when it is back.
+ * <p>
+ * A configuration is written in the oldest version that can hold it, so that older members read it. Version 4 has no
+ * limits of timers and replies. Version 3 is version 4 with rules 0. Version 2 has neither identity nor state limit.
+ * Version 1, which is only read, has no log ids and no flags either.
  */
 final class ConfigurationFormat
 {
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
+    private static final int VERSION_WITHOUT_HEAP_LIMITS = 4;
     private static final int VERSION_WITHOUT_RULES = 3;
     private static final int VERSION_WITHOUT_IDENTITY = 2;
     private static final int VERSION_WITHOUT_LOG_IDS = 1;
     private static final int RULES_OFFSET = 4;
     private static final int IDENTITY_OFFSET = RULES_OFFSET + Integer.BYTES;
     private static final int STATE_LIMIT_OFFSET = IDENTITY_OFFSET + Long.BYTES;
-    private static final int IDS_OFFSET = STATE_LIMIT_OFFSET + Long.BYTES;
+    private static final int TIMER_LIMIT_OFFSET = STATE_LIMIT_OFFSET + Long.BYTES;
+    private static final int REPLY_LIMIT_OFFSET = TIMER_LIMIT_OFFSET + Integer.BYTES;
+    private static final int IDS_OFFSET = REPLY_LIMIT_OFFSET + Long.BYTES;
+    private static final int IDS_OFFSET_WITHOUT_HEAP_LIMITS = TIMER_LIMIT_OFFSET;
     private static final int IDS_OFFSET_WITHOUT_IDENTITY = IDENTITY_OFFSET;
     private static final int FLAGS_OFFSET = Long.BYTES;
     private static final int ENDPOINT_OFFSET = FLAGS_OFFSET + Byte.BYTES;
@@ -49,7 +58,7 @@ final class ConfigurationFormat
     /** See {@link Configuration#encodedLength()}. */
     static int length(final Configuration members)
     {
-        int length = idsOffset(members) +
+        int length = idsOffset(version(members)) +
             Integer.BYTES * (members.oldVoters().length + members.voters().length + members.learners().length);
         for (final int id : members.members())
         {
@@ -58,17 +67,21 @@ final class ConfigurationFormat
         return length;
     }
 
-    private static int idsOffset(final Configuration members)
+    private static int idsOffset(final int version)
     {
-        return VERSION_WITHOUT_IDENTITY == version(members) ? IDS_OFFSET_WITHOUT_IDENTITY : IDS_OFFSET;
+        if (version <= VERSION_WITHOUT_IDENTITY)
+        {
+            return IDS_OFFSET_WITHOUT_IDENTITY;
+        }
+        return VERSION == version ? IDS_OFFSET : IDS_OFFSET_WITHOUT_HEAP_LIMITS;
     }
 
     /** See {@link Configuration#encode}. */
     static int encode(final Configuration members, final MutableDirectBuffer buffer, final int offset)
     {
         final int[][] sets = {members.oldVoters(), members.voters(), members.learners()};
-        buffer.setMemory(offset, idsOffset(members), (byte)0);
         final int version = version(members);
+        buffer.setMemory(offset, idsOffset(version), (byte)0);
         buffer.putByte(offset, (byte)version);
         if (VERSION_WITHOUT_IDENTITY != version)
         {
@@ -76,7 +89,12 @@ final class ConfigurationFormat
             buffer.putLong(offset + IDENTITY_OFFSET, members.identity(), LITTLE_ENDIAN);
             buffer.putLong(offset + STATE_LIMIT_OFFSET, members.stateLimit(), LITTLE_ENDIAN);
         }
-        int position = offset + idsOffset(members);
+        if (VERSION == version)
+        {
+            buffer.putInt(offset + TIMER_LIMIT_OFFSET, members.timerLimit(), LITTLE_ENDIAN);
+            buffer.putLong(offset + REPLY_LIMIT_OFFSET, members.replyLimit(), LITTLE_ENDIAN);
+        }
+        int position = offset + idsOffset(version);
         for (int i = 0; i < sets.length; i++)
         {
             buffer.putByte(offset + 1 + i, (byte)sets[i].length);
@@ -99,9 +117,14 @@ final class ConfigurationFormat
 
     private static int version(final Configuration members)
     {
-        if (0 != members.rulesVersion())
+        if (Configuration.NO_TIMER_LIMIT != members.timerLimit() ||
+            Configuration.NO_REPLY_LIMIT != members.replyLimit())
         {
             return VERSION;
+        }
+        if (0 != members.rulesVersion())
+        {
+            return VERSION_WITHOUT_HEAP_LIMITS;
         }
         return 0 == members.identity() ? VERSION_WITHOUT_IDENTITY : VERSION_WITHOUT_RULES;
     }
@@ -114,19 +137,17 @@ final class ConfigurationFormat
             return null;
         }
         final int version = buffer.getByte(offset);
-        final int rules = buffer.getInt(offset + RULES_OFFSET, LITTLE_ENDIAN);
-        if (VERSION == version ? rules <= 0 : 0 != rules)
+        if (version < VERSION_WITHOUT_LOG_IDS || version > VERSION || length < idsOffset(version))
         {
             return null;
         }
-        final boolean hasIdentity = version >= VERSION_WITHOUT_RULES;
-        if (version < VERSION_WITHOUT_LOG_IDS || version > VERSION || (hasIdentity && length < IDS_OFFSET) ||
-            (hasIdentity && buffer.getLong(offset + STATE_LIMIT_OFFSET, LITTLE_ENDIAN) < 0))
+        final Cluster cluster = decodeCluster(version, buffer, offset);
+        if (null == cluster)
         {
             return null;
         }
         final int[][] sets = new int[3][];
-        int position = hasIdentity ? IDS_OFFSET : IDS_OFFSET_WITHOUT_IDENTITY;
+        int position = idsOffset(version);
         for (int i = 0; i < sets.length; i++)
         {
             sets[i] = new int[buffer.getByte(offset + 1 + i) & 0xFF];
@@ -144,15 +165,36 @@ final class ConfigurationFormat
         {
             return null;
         }
-        final Configuration members = decodeMembers(
+        final Map<Integer, Details> details = decodeDetails(
             sets, VERSION_WITHOUT_LOG_IDS != version, buffer, offset, position, length);
-        return null == members || !hasIdentity ? members :
-            members.withIdentity(buffer.getLong(offset + IDENTITY_OFFSET, LITTLE_ENDIAN))
-                .withStateLimit(buffer.getLong(offset + STATE_LIMIT_OFFSET, LITTLE_ENDIAN))
-                .withRulesVersion(rules);
+        return null == details ? null : new Configuration(sets[0], sets[1], sets[2], details, cluster);
     }
 
-    private static Configuration decodeMembers(
+    /** Returns null if no member writes these values in this version. */
+    private static Cluster decodeCluster(final int version, final DirectBuffer buffer, final int offset)
+    {
+        final int rules = buffer.getInt(offset + RULES_OFFSET, LITTLE_ENDIAN);
+        if (version <= VERSION_WITHOUT_IDENTITY)
+        {
+            return 0 == rules ? Cluster.NONE : null;
+        }
+        final long identity = buffer.getLong(offset + IDENTITY_OFFSET, LITTLE_ENDIAN);
+        final long stateLimit = buffer.getLong(offset + STATE_LIMIT_OFFSET, LITTLE_ENDIAN);
+        final int timerLimit = VERSION == version ?
+            buffer.getInt(offset + TIMER_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_TIMER_LIMIT;
+        final long replyLimit = VERSION == version ?
+            buffer.getLong(offset + REPLY_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_REPLY_LIMIT;
+        final boolean isOfVersion = switch (version)
+        {
+            case VERSION_WITHOUT_RULES -> 0 == rules;
+            case VERSION_WITHOUT_HEAP_LIMITS -> 0 != rules;
+            default -> Configuration.NO_TIMER_LIMIT != timerLimit || Configuration.NO_REPLY_LIMIT != replyLimit;
+        };
+        return isOfVersion && rules >= 0 && stateLimit >= 0 && timerLimit > 0 && replyLimit > 0 ?
+            new Cluster(identity, stateLimit, rules, timerLimit, replyLimit) : null;
+    }
+
+    private static Map<Integer, Details> decodeDetails(
         final int[][] sets,
         final boolean hasDetails,
         final DirectBuffer buffer,
@@ -183,6 +225,6 @@ final class ConfigurationFormat
             all.put(id, new Details(endpoint, logId, 0 != flags));
             position = textPosition + textLength;
         }
-        return position == length ? new Configuration(sets[0], sets[1], sets[2], all, Cluster.NONE) : null;
+        return position == length ? all : null;
     }
 }

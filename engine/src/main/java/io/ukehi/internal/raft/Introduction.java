@@ -46,6 +46,10 @@ public final class Introduction
     public long membersDigest;
     /** Bytes of state for which the sender has memory. */
     public long stateCapacity = Configuration.NO_STATE_LIMIT;
+    /** Pending timers for which the sender has memory; 0 if it is of a version that does not say. */
+    public int timerCapacity;
+    /** Bytes of kept replies for which the sender has memory; 0 if it is of a version that does not say. */
+    public long replyCapacity;
     /** Longest command that the sender accepts, in bytes; 0 if it does not say. */
     public int maxCommandLength;
     /** Highest version of its rules that the sender's state machine knows. */

@@ -98,6 +98,8 @@ public final class Replica
         this.replayTo = config.initialCommitIndex;
         this.memberId = config.nodeId;
         config.stateCapacity = stateMachine.stateCapacity();
+        config.timerCapacity = limits.timerLimit();
+        config.replyCapacity = limits.sessions().keptRepliesBytes();
         config.rulesVersion = applier.agreements().knownRulesVersion();
         this.raft = new Raft(
             config, log, hardState, doubts,
@@ -482,6 +484,12 @@ public final class Replica
     public long timerCount()
     {
         return applier.timers().count();
+    }
+
+    /** Limit of {@link #timerCount()} at {@link #appliedIndex()}. */
+    public int timerLimit()
+    {
+        return applier.timers().limit();
     }
 
     /** Number of commands without an outcome. */

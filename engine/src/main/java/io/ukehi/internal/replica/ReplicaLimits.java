@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.raft.Configuration;
 
 /**
  * Limits of a replica.
@@ -12,10 +13,11 @@ import io.ukehi.fencing.FencingToken;
  * @param sessions         of clients.
  * @param readQueueLength  bytes of each of the two queues of queries, a power of two; an eighth is the longest query.
  * @param pendingLength    bytes of open commands, 1 or more; a single command may be longer.
+ * @param timerLimit       pending timers for which this member has memory, 1 or more; the members agree on the limit.
  */
 public record ReplicaLimits(
     int applyLimit, int pendingLimit, int maxReplyLength, long maxTokenSequence, SessionLimits sessions,
-    int readQueueLength, long pendingLength)
+    int readQueueLength, long pendingLength, int timerLimit)
 {
     /** Entries applied in one cycle. */
     public static final int APPLY_LIMIT_DEFAULT = 1024;
@@ -44,5 +46,20 @@ public record ReplicaLimits(
         this(
             applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, READ_QUEUE_LENGTH_DEFAULT,
             PENDING_LENGTH_DEFAULT);
+    }
+
+    /** Limits of a member that asks for no limit of timers. */
+    public ReplicaLimits(
+        final int applyLimit,
+        final int pendingLimit,
+        final int maxReplyLength,
+        final long maxTokenSequence,
+        final SessionLimits sessions,
+        final int readQueueLength,
+        final long pendingLength)
+    {
+        this(
+            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
+            Configuration.NO_TIMER_LIMIT);
     }
 }

@@ -103,7 +103,7 @@ final class StateLoad
         }
         pushes.onEnd();
         loadSessions();
-        applier.agreements().applyStateLimit(agreed);
+        applier.agreements().applyLimits(agreed);
         applier.restore(loaded.index(), loaded.term(), loaded.token(), loaded.clusterTimeNs());
         if (loaded.stateDigest() != applier.stateDigest())
         {

@@ -3,16 +3,18 @@ package io.ukehi.internal.statemachine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.statemachine.UnknownRulesException;
 
-/** Tells the state machine what the members have agreed on, from the same entry on everywhere. */
+/** Tells the state machine and its timers what the members have agreed on, from the same entry on everywhere. */
 public final class Agreements
 {
     private final AppliedState state;
+    private final Timers timers;
     private final int knownRulesVersion;
     private long stateLimit = Configuration.NO_STATE_LIMIT;
 
-    Agreements(final AppliedState state)
+    Agreements(final AppliedState state, final Timers timers)
     {
         this.state = state;
+        this.timers = timers;
         this.knownRulesVersion = state.stateMachine.rulesVersion();
         if (knownRulesVersion < 0)
         {
@@ -31,7 +33,7 @@ public final class Agreements
     void apply(final Configuration agreed, final long index)
     {
         applyRulesVersion(agreed, index);
-        applyStateLimit(agreed);
+        applyLimits(agreed);
     }
 
     /**
@@ -55,9 +57,10 @@ public final class Agreements
         }
     }
 
-    /** Tells the state machine its limit in bytes, if that has changed. */
-    public void applyStateLimit(final Configuration agreed)
+    /** Limits the timers, and tells the state machine its limit in bytes if that has changed. */
+    public void applyLimits(final Configuration agreed)
     {
+        timers.limit(agreed.timerLimit());
         final long maxBytes = agreed.stateLimit();
         if (maxBytes != stateLimit)
         {

@@ -14,7 +14,6 @@ import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
-import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
@@ -67,7 +66,7 @@ public final class CommandApplier
     private final Sessions sessions = new Sessions();
     private final Pushes pushes;
     private final SessionApplier sessionApplier;
-    private final Timers timers = new Timers(Services.MAX_TIMERS);
+    private final Timers timers = new Timers();
     private final Supplier<Boolean> isAppliedDuringSnapshot;
 
     /** Fencing token of the last command; never falls. */
@@ -99,7 +98,7 @@ public final class CommandApplier
         this.state = new AppliedState(
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
-        this.agreements = new Agreements(state);
+        this.agreements = new Agreements(state, timers);
         this.sessionApplier = new SessionApplier(sessions, pushes, cursor, state, listener);
     }
 

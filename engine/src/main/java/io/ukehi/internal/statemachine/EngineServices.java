@@ -78,6 +78,13 @@ public final class EngineServices implements Services
     }
 
     @Override
+    public int timerLimit()
+    {
+        checkOpen();
+        return timers.limit();
+    }
+
+    @Override
     public boolean cancel(final long timerId)
     {
         checkOpen();

@@ -3,6 +3,7 @@ package io.ukehi.internal.statemachine;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.Invariant;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotTask;
 import org.agrona.DirectBuffer;
 
@@ -27,19 +28,29 @@ public final class Timers
     /** Bytes of a timer in a snapshot. */
     static final int ENCODED_LENGTH = 2 * Long.BYTES;
 
-    private final int limit;
     private final PairSet byDeadline = new PairSet();
     private final PairSet byId = new PairSet();
     private final FrozenTimers frozen = new FrozenTimers(byId);
+    private int limit = Services.MAX_TIMERS;
     private long earliestNs = NEVER;
     private long digest;
     /** While a snapshot is loaded: the highest id so far. */
     private long loadedId;
 
-    /** @param limit most pending timers; must be the same on all members. */
-    Timers(final int limit)
+    Timers()
     {
-        this.limit = limit;
+    }
+
+    /** Sets the limit, which all members must do at the same entry. Timers above it stay. */
+    void limit(final int agreedLimit)
+    {
+        limit = Math.min(agreedLimit, Services.MAX_TIMERS);
+    }
+
+    /** Number of pending timers at which a new one is refused. */
+    public int limit()
+    {
+        return limit;
     }
 
     /** Number of pending timers. */
@@ -66,10 +77,10 @@ public final class Timers
         return byDeadline.memoryBytes() + byId.memoryBytes() + frozen.memoryBytes();
     }
 
-    /** See {@link io.ukehi.statemachine.Services#schedule}. */
+    /** See {@link Services#schedule}. */
     boolean schedule(final long timerId, final long deadlineNs)
     {
-        if (!cancel(timerId) && byId.size() >= limit)
+        if (!cancel(timerId) && byId.size() >= (Services.SPARE_TIMER_ID == timerId ? Services.MAX_TIMERS : limit))
         {
             return false;
         }
@@ -86,7 +97,7 @@ public final class Timers
         earliestNs = Math.min(earliestNs, deadlineNs);
     }
 
-    /** See {@link io.ukehi.statemachine.Services#cancel}. */
+    /** See {@link Services#cancel}. */
     boolean cancel(final long timerId)
     {
         final boolean isPending = byId.seek(timerId, Long.MIN_VALUE) && timerId == byId.first();
@@ -165,7 +176,7 @@ public final class Timers
         for (int at = 0; at < length; at += ENCODED_LENGTH)
         {
             final long timerId = buffer.getLong(offset + at, LITTLE_ENDIAN);
-            if (0 != byId.size() && timerId <= loadedId || byId.size() >= limit)
+            if (0 != byId.size() && timerId <= loadedId || byId.size() >= Services.MAX_TIMERS)
             {
                 throw new IllegalArgumentException("no timers of a snapshot: id " + timerId + " after " + loadedId +
                     ", with " + byId.size() + " before it");

@@ -225,6 +225,10 @@ public final class PeerAdapter implements FragmentHandler
             return MIN_VERSION == version ?
                 IntroductionDecoder.lifeNumberEncodingOffset() : IntroductionDecoder.termEncodingOffset();
         }
+        if (IntroductionDecoder.TEMPLATE_ID == templateId && version < IntroductionDecoder.timerCapacitySinceVersion())
+        {
+            return IntroductionDecoder.timerCapacityEncodingOffset();
+        }
         return MIN_VERSION != version || Envelope.UNKNOWN == newestLength ?
             newestLength : newestLength - SPEAKER_LENGTH;
     }
@@ -442,7 +446,8 @@ public final class PeerAdapter implements FragmentHandler
             introduction.priority() < 0 ||
             (envelope.version() > MIN_VERSION &&
                 (introduction.stateCapacity() < 0 || introduction.maxCommandLength() < 0 ||
-                    introduction.rulesVersion() < 0)))
+                    introduction.rulesVersion() < 0)) ||
+            (hasHeapCapacities() && (introduction.timerCapacity() < 0 || introduction.replyCapacity() < 0)))
         {
             return DropReason.MALFORMED;
         }
@@ -450,6 +455,11 @@ public final class PeerAdapter implements FragmentHandler
         said.address.wrap(buffer, restOffset, restLength);
         introductions.onIntroduction(introduction.fromId(), said);
         return null;
+    }
+
+    private boolean hasHeapCapacities()
+    {
+        return envelope.version() >= IntroductionDecoder.timerCapacitySinceVersion();
     }
 
     private void read(final boolean hasLife)
@@ -484,5 +494,7 @@ public final class PeerAdapter implements FragmentHandler
         said.isDoubtful = hasLog && Flag.YES.value() == introduction.isDoubtfulRaw();
         said.isLogShort = hasLog && Flag.YES.value() == introduction.isLogShortRaw();
         said.isDiskSlow = hasLog && Flag.YES.value() == introduction.isDiskSlowRaw();
+        said.timerCapacity = hasHeapCapacities() ? introduction.timerCapacity() : 0;
+        said.replyCapacity = hasHeapCapacities() ? introduction.replyCapacity() : 0;
     }
 }

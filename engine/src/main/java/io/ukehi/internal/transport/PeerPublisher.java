@@ -240,7 +240,9 @@ public final class PeerPublisher implements PeerSender
             .echoNs(of.echoNs)
             .isDoubtful(flag(of.isDoubtful))
             .isLogShort(flag(of.isLogShort))
-            .isDiskSlow(flag(of.isDiskSlow));
+            .isDiskSlow(flag(of.isDiskSlow))
+            .timerCapacity(of.timerCapacity)
+            .replyCapacity(of.replyCapacity);
         final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         seal.seal(buffer, 0, length, of.address, 0, addressLength);
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);

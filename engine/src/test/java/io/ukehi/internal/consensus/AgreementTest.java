@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class AgreementTest
 {
     private static final long IDENTITY = 4711;
+    private static final String NO_HEAP_LIMITS = Integer.MAX_VALUE + " " + Long.MAX_VALUE;
 
     private final SoloRaft solo = new SoloRaft(3);
 
@@ -68,6 +69,82 @@ class AgreementTest
         assertEquals(300, agree(), "member 2 is told, the others go on");
         introduce(2, 1, 450);
         assertEquals(400, agree(), "all have more");
+    }
+
+    private void leadWithHeap(final int timerCapacity, final long replyCapacity)
+    {
+        solo.config.timerCapacity = timerCapacity;
+        solo.config.replyCapacity = replyCapacity;
+        lead(500);
+    }
+
+    private void introduceHeap(final int fromId, final int timerCapacity, final long replyCapacity)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.timerCapacity = timerCapacity;
+        introduction.replyCapacity = replyCapacity;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    private String agreeOnHeap()
+    {
+        agree();
+        return solo.raft.configuration().timerLimit() + " " + solo.raft.configuration().replyLimit();
+    }
+
+    @Test
+    void shouldWriteWhatOlderMembersReadUntilAllHaveToldTheirHeap()
+    {
+        leadWithHeap(50, 5000);
+        introduceHeap(2, 30, 6000);
+        solo.lead();
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap(), "member 3 is silent");
+        introduceHeap(3, 0, 0);
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap(), "member 3 is older");
+        assertEquals(3, solo.raft.configuration().toBytes()[0]);
+        introduceHeap(3, 40, 4000);
+        assertEquals("30 4000", agreeOnHeap());
+        introduceHeap(3, 0, 0);
+        assertEquals("30 4000", agreeOnHeap(), "an older member does not lift the limits");
+    }
+
+    @Test
+    void shouldSetNoHeapLimitsInTheFirstEntryWhenAMemberIsSilent()
+    {
+        solo.config.newIdentity = IDENTITY;
+        solo.config.timerCapacity = 50;
+        solo.start(new InMemoryCluster());
+        introduceHeap(2, 30, 6000);
+        solo.lead();
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap());
+        assertEquals(IDENTITY, solo.raft.configuration().identity());
+    }
+
+    @Test
+    void shouldRaiseAHeapLimitWhenAllHaveMoreAndLowerItWhenNobodyHasAsMuch()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(60, 3000);
+        leadWithHeap(50, 5000);
+        introduceHeap(2, 60, 3000);
+        introduceHeap(3, 40, 4000);
+        solo.lead();
+        assertEquals("60 3000", agreeOnHeap());
+        introduceHeap(2, 45, 6000);
+        assertEquals("40 4000", agreeOnHeap());
+    }
+
+    @Test
+    void shouldTellAMemberOnceThatItHasLessHeapThanWasAgreed()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(60, 3000);
+        leadWithHeap(59, 2999);
+        introduceHeap(2, 60, 3000);
+        introduceHeap(3, 60, 3000);
+        solo.lead();
+        agree();
+        assertEquals(
+            List.of("room for 59 of 60 timers", "room for 2999 of 3000 bytes of replies"),
+            solo.operator.heard.stream().filter(text -> text.startsWith("room")).toList());
     }
 
     private void introduceProgram(final int fromId, final long lifeNumber, final int rulesVersion)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,13 +26,37 @@ class ConfigurationTest
     {
         for (final Configuration configuration : new Configuration[]{
             SIMPLE, JOINT, Configuration.ofVoters(5), SIMPLE.withIdentity(7).withStateLimit(8),
-            JOINT.withIdentity(7).withRulesVersion(9), Configuration.ofVoters(5).withRulesVersion(9)})
+            JOINT.withIdentity(7).withRulesVersion(9), Configuration.ofVoters(5).withRulesVersion(9),
+            JOINT.withIdentity(7).withStateLimit(8).withRulesVersion(9).withHeapLimits(10, 11),
+            SIMPLE.withHeapLimits(1, Configuration.NO_REPLY_LIMIT),
+            SIMPLE.withHeapLimits(Configuration.NO_TIMER_LIMIT, 1)})
         {
             final UnsafeBuffer buffer = encoded(configuration);
             final Configuration read = Configuration.decode(buffer, 8, configuration.encodedLength());
             assertEquals(configuration, read);
             assertEquals(configuration.hashCode(), read.hashCode());
             assertEquals(configuration.toString(), read.toString());
+        }
+    }
+
+    @Test
+    void shouldWriteTheOldestVersionThatCanHoldIt()
+    {
+        assertEquals(2, SIMPLE.toBytes()[0]);
+        assertEquals(3, SIMPLE.withIdentity(7).withStateLimit(8).toBytes()[0]);
+        assertEquals(4, SIMPLE.withIdentity(7).withRulesVersion(9).toBytes()[0]);
+        assertEquals(5, SIMPLE.withIdentity(7).withHeapLimits(10, 11).toBytes()[0]);
+    }
+
+    @Test
+    void shouldReadNothingWhenALimitCannotBeOrIsCutOff()
+    {
+        assertNull(Configuration.decode(SIMPLE.withHeapLimits(0, 1).toBytes()));
+        assertNull(Configuration.decode(SIMPLE.withHeapLimits(1, -1).toBytes()));
+        final byte[] bytes = SIMPLE.withHeapLimits(1, 1).toBytes();
+        for (int length = 0; length < bytes.length; length++)
+        {
+            assertNull(Configuration.decode(Arrays.copyOf(bytes, length)), "length " + length);
         }
     }
 

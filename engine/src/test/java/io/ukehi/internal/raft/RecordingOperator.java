@@ -64,6 +64,18 @@ public final class RecordingOperator implements ClusterListener
     }
 
     @Override
+    public void onLittleTimerMemory(final int capacity, final int timerLimit)
+    {
+        heard.add("room for " + capacity + " of " + timerLimit + " timers");
+    }
+
+    @Override
+    public void onLittleReplyMemory(final long capacity, final long replyLimit)
+    {
+        heard.add("room for " + capacity + " of " + replyLimit + " bytes of replies");
+    }
+
+    @Override
     public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
     {
         heard.add("witnesses " + Arrays.toString(ids) + " for " + timeoutNs);

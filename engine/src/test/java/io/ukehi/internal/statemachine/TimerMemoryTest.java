@@ -21,7 +21,7 @@ class TimerMemoryTest
     private static final int CHUNK_LENGTH = 64 * 1024;
 
     private final PairSet set = new PairSet();
-    private final Timers timers = new Timers(Integer.MAX_VALUE);
+    private final Timers timers = new Timers();
 
     private void assertSetIsWithinItsBound()
     {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import java.lang.management.ManagementFactory;
@@ -27,7 +28,7 @@ class TimersTest
 {
     private static final int MILLION = 1_000_000;
 
-    private final Timers timers = new Timers(Integer.MAX_VALUE);
+    private final Timers timers = new Timers();
     /** Deadlines by id. */
     private final TreeMap<Long, Long> model = new TreeMap<>();
     private final TreeSet<Timer> order = new TreeSet<>();
@@ -131,7 +132,7 @@ class TimersTest
             {
                 task.close();
             }
-            final Timers loaded = new Timers(Integer.MAX_VALUE);
+            final Timers loaded = new Timers();
             assertEquals(expected, load(loaded));
             assertEquals(digest, loaded.digest());
             final TreeSet<Timer> turns = new TreeSet<>();
@@ -175,7 +176,7 @@ class TimersTest
         {
             calls++;
         }
-        assertEquals(Map.of((long)MILLION, 1L), load(new Timers(1)));
+        assertEquals(Map.of((long)MILLION, 1L), load(new Timers()));
         assertTrue(calls > 10, "calls " + calls);
     }
 
@@ -234,7 +235,8 @@ class TimersTest
     @Test
     void shouldRefuseATimerBeyondTheLimitButMoveOneThatIsPending()
     {
-        final Timers few = new Timers(2);
+        final Timers few = new Timers();
+        few.limit(2);
         assertTrue(few.schedule(1, 10));
         assertTrue(few.schedule(2, 20));
         assertFalse(few.schedule(3, 5));
@@ -255,5 +257,42 @@ class TimersTest
             refused.add(length);
         }
         assertEquals(3, refused.size());
+    }
+
+    @Test
+    void shouldKeepAndMoveTimersAboveALoweredLimit()
+    {
+        for (int id = 1; id <= 3; id++)
+        {
+            timers.schedule(id, id);
+        }
+        timers.limit(1);
+        assertTrue(timers.schedule(1, 9));
+        assertTrue(timers.cancel(3));
+        assertFalse(timers.schedule(3, 3));
+        assertEquals(List.of(2L, 1L), List.of(timers.removeFirst(), timers.removeFirst()));
+        assertTrue(timers.schedule(3, 3));
+    }
+
+    @Test
+    void shouldLoadMoreTimersThanTheLimit()
+    {
+        timers.schedule(1, 10);
+        timers.schedule(2, 20);
+        records.room = 1;
+        assertTrue(timers.freeze().doWork(records));
+        final Timers loaded = new Timers();
+        loaded.limit(1);
+        load(loaded);
+        assertEquals(2, loaded.count());
+    }
+
+    @Test
+    void shouldSetTheSpareTimerAtTheLimit()
+    {
+        timers.limit(1);
+        assertTrue(timers.schedule(1, 10));
+        assertTrue(timers.schedule(Services.SPARE_TIMER_ID, 5));
+        assertEquals(Services.SPARE_TIMER_ID, timers.removeFirst());
     }
 }

@@ -283,7 +283,7 @@ class PeerAdapterTest extends PeerMessageTest
                 putShort(garbage, 0, random.nextInt(0 == i % 5 ? 0x10000 : 200));
                 putShort(garbage, TEMPLATE_OFFSET, random.nextInt(18));
                 putShort(garbage, SCHEMA_OFFSET, 1);
-                putShort(garbage, VERSION_OFFSET, random.nextInt(4));
+                putShort(garbage, VERSION_OFFSET, random.nextInt(5));
             }
             final long before = drops.total();
             adapter.onMessage(new UnsafeBuffer(garbage), 0, garbage.length);

@@ -43,7 +43,7 @@ class PeerVersionsTest extends PeerMessageTest
             final int template = TEMPLATES[i % TEMPLATES.length];
             final String expected = PeerMessageSamples.sendRandom(publisher, template, random);
             final byte[] later = withLongerBlock(link.message, 1 + random.nextInt(40));
-            patchShort(later, VERSION_OFFSET, 4 + random.nextInt(252));
+            patchShort(later, VERSION_OFFSET, 5 + random.nextInt(251));
             handler.lines.clear();
             adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
             assertEquals(List.of(expected), handler.lines);
@@ -100,6 +100,40 @@ class PeerVersionsTest extends PeerMessageTest
             List.of("[7, 8, 5, 6, 4, true, true, true]a", "[7, 8, 0, 0, 0, false, false, false]a"), handler.lines);
     }
 
+    private static byte[] introductionWith(final int timerCapacity, final long replyCapacity)
+    {
+        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
+        final Introduction own = PeerMessageSamples.introduction(1, 0, "a");
+        own.timerCapacity = timerCapacity;
+        own.replyCapacity = replyCapacity;
+        new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link).sendIntroduction(PeerMessageSamples.TO_ID, own);
+        return link.message;
+    }
+
+    @Test
+    void shouldReadAnIntroductionOfTheThirdVersionWithoutCapacitiesOfHeap()
+    {
+        final byte[] fourth = introductionWith(5, 6);
+        final int blockLength = IntroductionDecoder.timerCapacityEncodingOffset();
+        final byte[] third = Arrays.copyOf(fourth, HEADER_LENGTH + blockLength + 1);
+        third[third.length - 1] = 'a';
+        patchShort(patchShort(third, 0, blockLength), VERSION_OFFSET, 3);
+        adapter.introductions((fromId, said) ->
+            handler.lines.add(said.timerCapacity + " " + said.replyCapacity + " " + said.addressText()));
+
+        adapter.onMessage(new UnsafeBuffer(fourth), 0, fourth.length);
+        adapter.onMessage(new UnsafeBuffer(third), 0, third.length);
+
+        assertEquals(List.of("5 6 a", "0 0 a"), handler.lines);
+    }
+
+    @Test
+    void shouldDropAnIntroductionWithANegativeCapacity()
+    {
+        expectDrop(DropReason.MALFORMED, introductionWith(-1, 6));
+        expectDrop(DropReason.MALFORMED, introductionWith(5, -1));
+    }
+
     private static byte[] asFirstVersion(final byte[] message)
     {
         final int blockLength = shortAt(message, 0) - SPEAKER_LENGTH;
@@ -133,7 +167,7 @@ class PeerVersionsTest extends PeerMessageTest
     void shouldReadLaterVersionsWhoseBlockHasDataBehindIt()
     {
         final byte[] later = Arrays.copyOf(message(5), 8 + 64 + 20);
-        patchShort(later, VERSION_OFFSET, 4);
+        patchShort(later, VERSION_OFFSET, 5);
         adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
         assertEquals(1, handler.lines.size());
     }
@@ -147,7 +181,7 @@ class PeerVersionsTest extends PeerMessageTest
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0x100));
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0xFFFF));
 
-            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, 4);
+            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, 5);
             expectDrop(DropReason.MALFORMED, patchShort(shorter, 0, shortAt(shorter, 0) - 1));
         }
     }

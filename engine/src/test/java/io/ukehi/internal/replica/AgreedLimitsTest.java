@@ -1,0 +1,40 @@
+package io.ukehi.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.InMemoryHardState;
+import io.ukehi.internal.raft.InMemoryLog;
+import io.ukehi.internal.raft.RecordingSender;
+import io.ukehi.kv.KvStateMachine;
+import org.junit.jupiter.api.Test;
+
+class AgreedLimitsTest
+{
+    private static final long SECOND_NS = 1_000_000_000;
+
+    @Test
+    void shouldWriteTheLimitsOfALoneReplicaIntoItsFirstEntry()
+    {
+        final RaftConfig config = new RaftConfig(1, 1);
+        config.newIdentity = 7;
+        final SessionLimits sessions = new SessionLimits(1, SECOND_NS, 1, 1024, 1024, 0, 3000);
+        final Replica replica = new Replica(
+            config, new InMemoryLog(), new InMemoryHardState(), DoubtStore.NONE, new RecordingSender(1),
+            new KvStateMachine(), new ReplicaLimits(1, 1, 1024, FencingToken.MAX_PART, sessions, 1024, 1024, 20),
+            new IgnoringListener() {});
+        replica.start();
+
+        for (long nowNs = 0; nowNs < SECOND_NS; nowNs += SECOND_NS / 100)
+        {
+            replica.onCycle(nowNs, SECOND_NS + nowNs);
+            replica.doWork();
+        }
+
+        assertEquals(1, replica.log().lastIndex());
+        assertEquals(20, replica.timerLimit());
+        assertEquals(3000, replica.raft().configuration().replyLimit());
+    }
+}
