@@ -50,8 +50,8 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoCloseable
 {
-    /** Aeron allows no timer with this id, so it is free for the bridge. */
-    static final long OWN_TIMER = Long.MAX_VALUE;
+    /** Aeron allows no timer with this id, so it is free for the bridge. The service's timers cannot crowd it out. */
+    static final long OWN_TIMER = Services.SPARE_TIMER_ID;
 
     private static final int FRAME = DataHeaderFlyweight.HEADER_LENGTH;
     private static final int HEADER = AeronCluster.SESSION_HEADER_LENGTH;
@@ -434,11 +434,17 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         setTimer(timerId, deadlineNs > state.timeNs ? deadlineNs : nextEarlyDeadlineNs());
     }
 
+    /**
+     * At the limit the service gets an exception, on every member alike. It would repeat its call for ever after
+     * {@code false}, because no timer fires while it waits.
+     */
     private void setTimer(final long timerId, final long deadlineNs)
     {
         if (!services.schedule(timerId, deadlineNs))
         {
-            throw new ClusterException("the limit of " + Services.MAX_TIMERS + " pending timers is reached");
+            throw new ClusterException("timer " + timerId + " is not set, because the limit of " +
+                services.timerLimit() + " pending timers is reached: raise ukehi.timer.limit or the heap (-Xmx) on " +
+                "all members");
         }
     }
 

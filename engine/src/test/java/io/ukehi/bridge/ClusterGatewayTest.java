@@ -92,6 +92,22 @@ class ClusterGatewayTest
     }
 
     @Test
+    void shouldThrowToTheServiceAndStillDeliverItsOwnMessagesAtTheLimitOfTimers()
+    {
+        start(1, context -> context.timerLimit(1));
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        Stream.of("timer 1 3600000", "timer 2 3600000", "self self x").forEach(client::send);
+        awaitEvent("own x");
+        client.send("timer 1 1");
+        awaitEvent("timer 1");
+        assertEquals(1, cluster.errors.size(), cluster.errors::toString);
+        final String message = cluster.errors.removeFirst().getMessage();
+        assertTrue(message.contains("timer 2 is not set, because the limit of 1 pending timers is reached: raise " +
+            "ukehi.timer.limit"), message);
+    }
+
+    @Test
     @Tag("long")
     void shouldLoseNothingOverLeadersAndSnapshotsAlsoIfTheServiceSendsSomeMessagesOnlyAsLeader()
     {

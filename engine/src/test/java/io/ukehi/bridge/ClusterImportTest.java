@@ -129,7 +129,8 @@ class ClusterImportTest
         assertEquals(before.cluster.logPosition(), summary.logPosition());
         assertTrue(summary.stateLength() > 128 * 1024, "the snapshot has several segments");
         ClusterRestore.prepare(directory.resolve("backup"), cluster.members, 0).restore(1, directory.resolve("node-1"));
-        cluster.start(context -> context);
+        // The imported timers come along even if they are more than the limit.
+        cluster.start(context -> context.timerLimit(1));
         cluster.gateway(cluster.gatewayContext(0));
         cluster.await(() -> client.received.contains("new leader 0"));
         client.send("count");
