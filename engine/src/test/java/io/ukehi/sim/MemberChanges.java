@@ -155,6 +155,13 @@ final class MemberChanges
         }
     }
 
+    /** The limit of timers after the committed entries up to an index. */
+    int timerLimitAt(final long index)
+    {
+        final Map.Entry<Long, Configuration> entry = committed.floorEntry(index);
+        return null == entry ? Configuration.NO_TIMER_LIMIT : entry.getValue().timerLimit();
+    }
+
     /** Checks that a node's members are those in its log, or in the snapshot before it (thesis 4.1). */
     void check(final SimNode node)
     {

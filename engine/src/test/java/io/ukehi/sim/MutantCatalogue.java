@@ -479,6 +479,15 @@ final class MutantCatalogue
         add(46, "timers fire in another order after a restored snapshot", "internal/statemachine/Timers",
             "add(timerId, buffer.getLong(offset + at + Long.BYTES, LITTLE_ENDIAN));",
             "add(timerId, buffer.getLong(offset + Long.BYTES, LITTLE_ENDIAN));");
+        MUTANTS.add(new Mutant("a member goes by its own timer limit", 71, "internal/replica/Replica", List.of(
+            new Mutant.Edit("private final int applyLimit;", "private final int applyLimit; private int own;"),
+            new Mutant.Edit("config.timerCapacity = limits", "config.timerCapacity = own = limits"),
+            new Mutant.Edit("final int applied = applier.apply(\n",
+                "applier.agreements().applyLimits(raft.configuration().withHeapLimits(own, 1));" +
+                "final int applied = applier.apply("))));
+        add(71, "a snapshot does not bring the timer limit", "internal/replica/StateLoad",
+            "applier.agreements().applyLimits(agreed);",
+            "applier.agreements().applyLimits(Configuration.NONE.withStateLimit(agreed.stateLimit()));");
     }
 
     private static void witnesses()

@@ -23,6 +23,7 @@ import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.PeerAdapter;
 import io.ukehi.internal.transport.PeerPublisher;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.StateMachine;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
@@ -36,6 +37,7 @@ final class SimNode implements RaftInvariants.Replica
     private static final long CLUSTER_ID = SimGateway.CLUSTER_ID;
     private static final int GROUP_ID = SimGateway.GROUP_ID;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
+    private static final int FEW_TIMERS = 8;
     private static final int SHORT_LIMIT_PART = 3;
 
     private final World world;
@@ -138,11 +140,14 @@ final class SimNode implements RaftInvariants.Replica
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
         gateway = new SimGateway(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
+        final StateMachine program = world.programs().start(id, random);
+        final boolean hasFewTimers = settings.hasFewTimers && world.dialect().isKeyValue();
         replica = new Replica(
-            config, log, hardState, doubt, sender, world.programs().start(id, random),
+            config, log, hardState, doubt, sender, hasFewTimers ? new CheckedTimerLimit(program, this) : program,
             new ReplicaLimits(
                 settings.applyLimit, settings.pendingLimit, SimApplication.MAX_LENGTH, settings.maxTokenSequence,
-                settings.sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength),
+                settings.sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
+                hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT),
             listener);
         listener.wire(replica);
         if (null != snapshots)

@@ -86,6 +86,8 @@ final class SimSettings
     final SessionLimits sessionLimits;
     /** Whether a node may start with a lower limit for commands than the others have. */
     final boolean hasShortLimits;
+    /** Whether each start of a node has room for another small number of timers. */
+    final boolean hasFewTimers;
     final int readers;
     final boolean isReadLease;
     /** Readers that know no other way than by lease: the first ones. */
@@ -185,6 +187,7 @@ final class SimSettings
         pendingLength = isMuch ? MUCH_LENGTH : random.between(1, 1 + random.nextInt(10_000));
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
         hasShortLimits = 0 == random.nextInt(8);
+        hasFewTimers = 0 == random.nextInt(4);
     }
 
     /** The constant delay between two nodes, which differs from pair to pair. */

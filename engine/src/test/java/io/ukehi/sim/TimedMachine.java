@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
@@ -42,6 +43,25 @@ final class TimedMachine extends WrappedMachine
         this.longestNs = longestNs;
     }
 
+    /** The other state machine relies on its timer, so this one gives up its own for it at the limit. */
+    @Override
+    public void onStart(final Services newServices)
+    {
+        services = newServices;
+        machine.onStart(new WrappedServices(newServices)
+        {
+            @Override
+            public boolean schedule(final long timerId, final long deadlineNs)
+            {
+                while (!services.schedule(timerId, deadlineNs))
+                {
+                    cancelOwn(pending.getLast().id);
+                }
+                return true;
+            }
+        });
+    }
+
     @Override
     public void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
@@ -63,16 +83,24 @@ final class TimedMachine extends WrappedMachine
             final long id = -1 - random.nextInt(IDS);
             if (0 == random.nextInt(3))
             {
-                final Timer timer = byId.remove(id);
-                Violation.check(services.cancel(id) == (null != timer && pending.remove(timer)),
-                    "a timer is pending until it fires or is cancelled", 0, id);
+                cancelOwn(id);
+            }
+            else if (services.schedule(id, deadlineNs))
+            {
+                add(new Timer(deadlineNs, id));
             }
             else
             {
-                services.schedule(id, deadlineNs);
-                add(new Timer(deadlineNs, id));
+                Violation.check(!byId.containsKey(id), "a pending timer can be moved at the limit", 0, id);
             }
         }
+    }
+
+    private void cancelOwn(final long id)
+    {
+        final Timer timer = byId.remove(id);
+        Violation.check(services.cancel(id) == (null != timer && pending.remove(timer)),
+            "a timer is pending until it fires or is cancelled", 0, id);
     }
 
     private void add(final Timer timer)
