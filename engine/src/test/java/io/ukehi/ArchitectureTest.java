@@ -28,6 +28,7 @@ import io.ukehi.internal.EventHistory;
 import io.ukehi.internal.EventLine;
 import io.ukehi.internal.HelperIdle;
 import io.ukehi.internal.LockedFile;
+import io.ukehi.internal.MachineLimits;
 import io.ukehi.internal.MemberDriver;
 import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.SettingsFile;
@@ -326,6 +327,8 @@ class ArchitectureTest
             .and().doNotHaveFullyQualifiedName(LockedFile.class.getName())
             .and().doNotHaveFullyQualifiedName(MemberDriver.class.getName())
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
+            // It only reads what the kernel says about this process.
+            .and().doNotHaveFullyQualifiedName(MachineLimits.class.getName())
             // It takes the name of a directory as a Path, and opens nothing.
             .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")

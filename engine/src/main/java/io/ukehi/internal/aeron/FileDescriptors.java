@@ -2,6 +2,7 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
+import io.ukehi.internal.MachineLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
 public final class FileDescriptors
 {
     /** Unknown, as on systems without /proc: no limit for clients. */
-    static final long UNKNOWN = -1;
+    static final long UNKNOWN = Long.MAX_VALUE;
 
     static final long COUNT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -36,7 +37,6 @@ public final class FileDescriptors
     private static final int STREAMS_PER_PEER = 2;
     /** A socket, and two files of terms for each of up to three streams. */
     private static final int PER_PEER = 7;
-    private static final String LIMIT_LINE = "Max open files";
 
     private final long most;
     private final LongSupplier used;
@@ -61,7 +61,7 @@ public final class FileDescriptors
     public static FileDescriptors of(final DriverSettings settings, final NanoClock clock)
     {
         return new FileDescriptors(
-            settings.isExternal() ? UNKNOWN : most(), FileDescriptors::used, clock);
+            settings.isExternal() ? UNKNOWN : MachineLimits.descriptors(), FileDescriptors::used, clock);
     }
 
     /**
@@ -128,21 +128,6 @@ public final class FileDescriptors
         }
         left -= PER_CLIENT;
         return left >= 0;
-    }
-
-    private static long most()
-    {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/limits")))
-        {
-            return lines.filter(line -> line.startsWith(LIMIT_LINE))
-                .map(line -> line.substring(LIMIT_LINE.length()).trim().split(" ")[0])
-                .filter(value -> value.matches("[0-9]{1,18}"))
-                .mapToLong(Long::parseLong).findFirst().orElse(UNKNOWN);
-        }
-        catch (final IOException | UncheckedIOException ignore)
-        {
-            return UNKNOWN;
-        }
     }
 
     private static long used()
