@@ -95,6 +95,12 @@ final class GatheringSocket
         return length;
     }
 
+    /** As {@link #send}, for a datagram whose buffer is needed again at once. So it never waits here. */
+    int sendNow(final ByteBuffer datagram)
+    {
+        return flush() ? Math.max(0, sendAlone(datagram)) : 0;
+    }
+
     /** Whether datagrams wait, whose bytes must stay as they are. */
     boolean isWaiting()
     {

@@ -20,14 +20,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SealedSends
 {
+    final KeyLink member;
     private final DriverSecurity security;
     private final Sealer sealer;
-    private final KeyLink member;
     private final KeyLink self;
     private final ToIntFunction<ByteBuffer> socket;
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
-    /** Sealed datagrams wait here one behind the other, to be sent together. Null until one is long enough for that. */
-    private ByteBuffer batch;
+    /**
+     * Sealed datagrams for a member wait here one behind the other, to be sent together. Null until one is long enough
+     * for that. Those for a client wait in one of the {@link AnswerBatches}.
+     */
+    private ByteBuffer ownBatch;
+    /** Null unless it has asked for one of those. */
+    private GatheringSocket borrower;
     private int batchEnd;
 
     /** @param socket sends a datagram, or lets it wait. Returns 0 if it has done neither. */
@@ -70,7 +75,11 @@ final class SealedSends
         {
             return !sealer.seal(receiver, plain, sealer.single, 0) || socket.applyAsInt(sealer.single) > 0 ? length : 0;
         }
-        batch = null == batch ? ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH) : batch;
+        final ByteBuffer batch = batchFor(link, gathering);
+        if (null == batch)
+        {
+            return !sealer.seal(receiver, plain, sealer.single, 0) || gathering.sendNow(sealer.single) > 0 ? length : 0;
+        }
         if (batchEnd + sealedLength > batch.capacity() && !gathering.flush())
         {
             return 0;
@@ -85,6 +94,21 @@ final class SealedSends
             batchEnd += sealedLength;
         }
         return length;
+    }
+
+    /** Null if there is none now. A member has its own, so that clients cannot slow down replication. */
+    private ByteBuffer batchFor(final KeyLink link, final GatheringSocket gathering)
+    {
+        if (null == ownBatch && link == member)
+        {
+            ownBatch = ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH);
+        }
+        if (null != ownBatch)
+        {
+            return ownBatch;
+        }
+        borrower = gathering;
+        return sealer.answerBatches.lendTo(gathering);
     }
 
     /** Opens a status message or the like. Returns whether it is from the receiver of the stream that it names. */
@@ -132,7 +156,8 @@ final class SealedSends
     void close()
     {
         member.close();
-        BufferUtil.free(batch);
-        batch = null;
+        sealer.answerBatches.onClose(borrower);
+        BufferUtil.free(ownBatch);
+        ownBatch = null;
     }
 }

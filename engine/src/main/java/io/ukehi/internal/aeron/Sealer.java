@@ -26,6 +26,7 @@ final class Sealer
     final AtomicLong plainNs = new AtomicLong(System.nanoTime());
     /** For a sealed datagram that is sent at once. */
     final ByteBuffer single = ByteBuffer.allocateDirect(DatagramKey.MAX_LENGTH);
+    final AnswerBatches answerBatches;
     /** Of what {@link #open} has opened last; null if that came plain. */
     Partner sender;
     private final Keyring keyring;
@@ -37,6 +38,7 @@ final class Sealer
     {
         this.keyring = keyring;
         this.isPlainAllowed = isPlainAllowed;
+        answerBatches = new AnswerBatches(keyring.isMember() ? AnswerBatches.COUNT_OF_MEMBER : 0);
     }
 
     /**

@@ -23,8 +23,12 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +47,9 @@ class SealerTest
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(UdpOffload.MAX_LENGTH);
     private final DriverSecurity[] clients = new DriverSecurity[2];
     private final Partner[] memberAt = new Partner[2];
+    /** At this time no link asks for keys. */
+    private final long longAgoNs = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
+    private final Set<ByteBuffer> usedBuffers = Collections.newSetFromMap(new IdentityHashMap<>());
     private DriverSecurity member;
 
     @BeforeEach
@@ -164,8 +171,10 @@ class SealerTest
         assertEquals(64, open(false, sealed).length);
     }
 
-    @Test
-    void shouldSendAllInOrderAndRepeatNoCounterWhenTheSocketIsFull() throws IOException
+    /** A client has no buffers for answers, so it sends those one by one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendAllInOrderAndRepeatNoCounterWhenTheSocketIsFull(final boolean isAnswer) throws IOException
     {
         final Random random = new Random(2);
         final ByteArrayOutputStream expected = new ByteArrayOutputStream();
@@ -193,13 +202,20 @@ class SealerTest
             }
         }, waiting -> {});
         final SealedSends sends = new SealedSends(clients[0], CHANNEL, socket::send);
-        clients[0].answers.put(DriverSockets.keyOf(0, 0), memberAt[0].number);
+        if (isAnswer)
+        {
+            clients[0].answers.put(DriverSockets.keyOf(0, 0), memberAt[0].number);
+        }
+        else
+        {
+            awaitKeys(sends);
+        }
         for (int i = 0; i < 3_000; i++)
         {
             final byte[] frame = frame(1, 0 == random.nextInt(60) ? 32 * (1 + random.nextInt(255)) : 1376, i);
             Arrays.fill(frame, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, 20, (byte)0);
             expected.write(frame);
-            while (0 == sends.send(ByteBuffer.wrap(frame), ANY_PORT, socket, 0))
+            while (0 == sends.send(ByteBuffer.wrap(frame), member.ownAddress(), socket, longAgoNs))
             {
                 Thread.onSpinWait();
             }
@@ -207,6 +223,102 @@ class SealerTest
         await(socket::flush);
         assertArrayEquals(expected.toByteArray(), received.toByteArray());
         assertEquals(0, member.dropCount());
+    }
+
+    /** The member's socket for one receiver, which keeps the frames of each write. */
+    private final class Endpoint implements GatheringSocket.Socket
+    {
+        private final GatheringSocket socket = new GatheringSocket(this, waiting -> {});
+        private final SealedSends sends = new SealedSends(member, CHANNEL, socket::send);
+        private final List<byte[]> writes = new ArrayList<>();
+        private final ByteArrayOutputStream expected = new ByteArrayOutputStream();
+
+        void send(final int filler)
+        {
+            final byte[] frame = frame(1, 1376, filler);
+            Arrays.fill(frame, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET, 20, (byte)0);
+            expected.writeBytes(frame);
+            assertEquals(frame.length, sends.send(ByteBuffer.wrap(frame), ANY_PORT, socket, longAgoNs));
+        }
+
+        @Override
+        public int write(final ByteBuffer bytes)
+        {
+            usedBuffers.add(bytes);
+            final int length = bytes.remaining();
+            assertTrue(clients[0].sealer.open(buffer.clear().put(bytes), ANY_PORT, true, System.nanoTime()));
+            writes.add(bytesOf(buffer.flip()));
+            return length;
+        }
+
+        @Override
+        public boolean split(final int length)
+        {
+            return true;
+        }
+
+        @Override
+        public void onRefused(final IOException reason)
+        {
+            throw new AssertionError(reason);
+        }
+    }
+
+    private List<Endpoint> answerClients(final int count)
+    {
+        member.answers.put(DriverSockets.keyOf(0, 0), 1);
+        final List<Endpoint> endpoints = IntStream.range(0, count).mapToObj(i -> new Endpoint()).toList();
+        for (int i = 0; i < 3 * count; i++)
+        {
+            endpoints.get(i % count).send(i);
+        }
+        return endpoints;
+    }
+
+    @Test
+    void shouldAnswerAnyNumberOfClientsFromAFewBuffers()
+    {
+        for (int round = 0; round < 3; round++)
+        {
+            final List<Endpoint> endpoints = answerClients(50);
+            for (final Endpoint endpoint : endpoints)
+            {
+                assertTrue(endpoint.socket.flush());
+                final ByteArrayOutputStream received = new ByteArrayOutputStream();
+                endpoint.writes.forEach(received::writeBytes);
+                assertArrayEquals(endpoint.expected.toByteArray(), received.toByteArray());
+            }
+            assertEquals(1, endpoints.getFirst().writes.size(), "the buffers of the last round are free again");
+        }
+        assertEquals(8 + 1, usedBuffers.size(), "the pool, and the buffer for single datagrams");
+    }
+
+    @Test
+    void shouldTakeABufferBackWhenItsSocketIsClosedWhileDatagramsWait()
+    {
+        answerClients(50).forEach(endpoint -> endpoint.sends.close());
+        assertTrue(answerClients(1).getFirst().socket.isWaiting());
+    }
+
+    @Test
+    void shouldGatherForAMemberWhenClientsHaveAllBuffers()
+    {
+        answerClients(50);
+        member.answers.clear();
+        final Endpoint peer = new Endpoint();
+        awaitKeys(peer.sends);
+        peer.send(1);
+        assertTrue(peer.socket.isWaiting());
+    }
+
+    /** Lets a socket's link agree on keys with the member. */
+    private void awaitKeys(final SealedSends sends)
+    {
+        await(() ->
+        {
+            sends.member.onSend(member.ownAddress(), System.nanoTime());
+            return null != sends.member.partner();
+        });
     }
 
     @Test
