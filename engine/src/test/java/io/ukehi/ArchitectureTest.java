@@ -61,7 +61,7 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
-        "internal.security", "internal.options", "internal.store", "internal.service");
+        "internal.security", "internal.options", "internal.store", "internal.service", "internal.tcp");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -74,7 +74,7 @@ class ArchitectureTest
         packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("cli"), packageOf("internal.client"),
         packageOf("internal.http"), packageOf("internal.aeron"), packageOf("internal.trial"),
         packageOf("internal.options"), packageOf("internal.store"), packageOf("internal.security"),
-        packageOf("bridge")};
+        packageOf("bridge"), packageOf("internal.tcp")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         .importPackages(BASE);
@@ -100,13 +100,14 @@ class ArchitectureTest
             "'agrona'",
         "internal.service,      'raft statemachine internal.aeron internal.raft internal.consensus " +
             "internal.statemachine internal.replica internal.transport codecs.client', 'agrona'",
-        "internal.http,         'codecs.client',                                         'httpserver prometheus'",
+        "internal.http,         'codecs.client internal.tcp',                            'httpserver prometheus'",
         "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
         "internal.options,      'client kv partition internal.http',                     'agrona picocli'",
         "internal.store,        'client codecs.client kv push statemachine tap internal.options internal.http', " +
             "'agrona picocli json'",
         "internal.offline,      'fencing log internal',                                  'agrona picocli'",
-        "internal.security,     'statemachine',                                          'agrona tls'",
+        "internal.security,     'statemachine internal.tcp',                             'agrona tls'",
+        "internal.tcp,          '',                                                      'agrona'",
         "internal.trial,        'check client codecs.client kv log statemachine tap internal', " +
             "'agrona histogram json management picocli'",
         "push,                  '',                                                      'agrona'",
@@ -297,7 +298,7 @@ class ArchitectureTest
             packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
             packageOf("internal.options"), packageOf("internal.offline"), packageOf("internal.store"),
-            packageOf("internal.trial"), packageOf("bridge"))
+            packageOf("internal.trial"), packageOf("bridge"), packageOf("internal.tcp"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()

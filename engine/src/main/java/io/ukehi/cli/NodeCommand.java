@@ -2,6 +2,7 @@ package io.ukehi.cli;
 
 import io.ukehi.internal.EventLine;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.TcpLimits;
 import io.ukehi.internal.options.StopSignal;
 import io.ukehi.internal.options.Supervisor;
 import io.ukehi.internal.segment.SegmentFiles;
@@ -40,7 +41,9 @@ final class NodeCommand implements Callable<Integer>
 
     /** The JDK's HTTP server reads this once, when it is loaded. By default it accepts any number of connections. */
     private static final String MAX_CONNECTIONS_PROP_NAME = "jdk.httpserver.maxConnections";
-    private static final String MAX_CONNECTIONS = "256";
+    /** Likewise. By default each unfinished request may hold 380 KiB of headers in the heap. */
+    private static final String MAX_HEADERS_PROP_NAME = "sun.net.httpserver.maxReqHeaderSize";
+    private static final String MAX_HEADERS_LENGTH = "32768";
 
     @Option(
         names = {"-c", "--config"},
@@ -121,10 +124,9 @@ final class NodeCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException
     {
-        if (null == System.getProperty(MAX_CONNECTIONS_PROP_NAME))
-        {
-            System.setProperty(MAX_CONNECTIONS_PROP_NAME, MAX_CONNECTIONS);
-        }
+        System.getProperties().putIfAbsent(
+            MAX_CONNECTIONS_PROP_NAME, Integer.toString(TcpLimits.MACHINE.httpServerConnections()));
+        System.getProperties().putIfAbsent(MAX_HEADERS_PROP_NAME, MAX_HEADERS_LENGTH);
         try (StopSignal stop = new StopSignal();
             UkehiGroups groups = launch())
         {

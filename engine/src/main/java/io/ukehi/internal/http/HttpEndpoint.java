@@ -2,13 +2,17 @@ package io.ukehi.internal.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ukehi.internal.TcpLimits;
+import io.ukehi.internal.tcp.TcpPort;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
@@ -23,38 +27,41 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>
  * A thread reads a request, answers it and writes the answer. An interrupt closes its connection, so it cannot spend
  * more than {@link #MAX_REQUEST_NS} on a client that sends or reads slowly, or on each part of a backup. Above
- * {@link #MAX_REQUESTS} answers at a time, the server closes the connection. Unfinished requests do not count, so that
- * they cannot keep out a health check. Above {@link #MAX_UNFINISHED} of them, the server closes the oldest.
+ * {@link TcpLimits#answers} at a time, the server closes the connection. Unfinished requests do not count, so that
+ * they cannot keep out a health check. Above {@link TcpLimits#connections} of them, or when the machine gives no
+ * further thread, the server closes the oldest.
+ * <p>
+ * The JDK's server keeps silent connections for 30 s, and either takes any number of them or refuses the newest. So it
+ * listens only on loopback, and a {@link TcpPort} passes the connections on. Its threads are platform threads, because
+ * it reads requests in synchronized methods, which pin a virtual thread on JDK 21.
  */
 public final class HttpEndpoint implements AutoCloseable
 {
-    static final int MAX_REQUESTS = 32;
-
-    private static final int MAX_UNFINISHED = 128;
-    /** With room for threads whose request was just ended. */
-    private static final int MAX_THREADS = 2 * MAX_UNFINISHED;
+    private static final TcpLimits LIMITS = TcpLimits.MACHINE;
     private static final long MAX_REQUEST_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int BACKLOG = 64;
     private static final long IDLE_THREAD_S = 10;
-    private static final int FETCHERS = 8;
+    private static final long HAND_OVER_MS = 50;
+    private static final int HAND_OVER_ATTEMPTS = 40;
     private static final String POLICY = "default-src 'self'; img-src data:; base-uri 'none'; " +
         "form-action 'none'; frame-ancestors 'none'";
 
+    final ThreadPoolExecutor workers;
     private final MemberHandler handler;
     private final long maxRequestNs;
     private final HttpServer server;
-    private final ThreadPoolExecutor workers;
+    /** Null if another port passes the connections on. */
+    private final TcpPort port;
     private final ThreadPoolExecutor fetchers;
     private final ScheduledThreadPoolExecutor deadlines;
     private final ThreadLocal<TimeLimit> limits = new ThreadLocal<>();
-    private final Semaphore answers = new Semaphore(MAX_REQUESTS);
+    private final Semaphore answers = new Semaphore(LIMITS.answers());
     private final SequencedSet<TimeLimit> unfinished = new LinkedHashSet<>();
 
     /**
      * Opens the port and answers from then on.
      *
      * @param address       that clients use.
-     * @param listenAddress the same, or another one to which the connections of that address are passed on.
+     * @param listenAddress the same, or another one to which the caller passes on the connections of that address.
      * @param member        what to serve.
      * @param access        says which requests to accept.
      * @param name          of the threads.
@@ -81,7 +88,10 @@ public final class HttpEndpoint implements AutoCloseable
         throws IOException
     {
         this.maxRequestNs = maxRequestNs;
-        server = HttpServer.create(listenAddress, BACKLOG);
+        final boolean hasOwnPort = address.equals(listenAddress);
+        server = HttpServer.create(
+            hasOwnPort ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0) : listenAddress,
+            LIMITS.httpServerConnections());
         final AtomicInteger number = new AtomicInteger();
         final ThreadFactory threads = runnable ->
         {
@@ -89,24 +99,84 @@ public final class HttpEndpoint implements AutoCloseable
             thread.setDaemon(true);
             return thread;
         };
+        // One worker and the thread for deadlines stay, so that requests are answered when the machine gives no more.
         workers = new ThreadPoolExecutor(
-            0, MAX_THREADS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+            1, LIMITS.httpWorkers(), IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
         fetchers = new ThreadPoolExecutor(
-            0, FETCHERS, IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads,
-            new ThreadPoolExecutor.CallerRunsPolicy());
-        handler = new MemberHandler(address, member, access, fetchers);
+            0, LIMITS.fetchers(), IDLE_THREAD_S, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+        handler = new MemberHandler(address, member, access, this::fetch);
         deadlines = new ScheduledThreadPoolExecutor(1, threads);
         deadlines.setRemoveOnCancelPolicy(true);
-        server.setExecutor(request -> workers.execute(() -> runInTime(request)));
+        server.setExecutor(request -> dispatch(() -> runInTime(request)));
         server.createContext("/", this::handle);
-        // The server's own thread is a daemon if the starting thread is one.
-        CompletableFuture.runAsync(server::start, workers).join();
+        try
+        {
+            // The server's own thread is a daemon if the starting thread is one.
+            CompletableFuture.runAsync(server::start, workers).join();
+            deadlines.prestartCoreThread();
+            port = hasOwnPort ? new TcpPort(address, threads, null, server.getAddress()) : null;
+        }
+        catch (final IOException | RuntimeException | OutOfMemoryError ex)
+        {
+            close();
+            throw ex;
+        }
     }
 
     /** Port at which it listens. */
     public int port()
     {
-        return server.getAddress().getPort();
+        return (null == port ? server.getAddress() : port.address()).getPort();
+    }
+
+    /** The server's dispatcher calls this, and closes the connection of a request that is rejected. */
+    private void dispatch(final Runnable request)
+    {
+        try
+        {
+            workers.execute(request);
+        }
+        catch (final RejectedExecutionException | OutOfMemoryError ex)
+        {
+            if (!takeOverWorker(request))
+            {
+                throw new RejectedExecutionException("no thread for a request", ex);
+            }
+        }
+    }
+
+    /** Gives a request the thread of the oldest unfinished one, or the next that is free. */
+    private boolean takeOverWorker(final Runnable request)
+    {
+        try
+        {
+            for (int i = 0; i < HAND_OVER_ATTEMPTS && !workers.isShutdown(); i++)
+            {
+                endOldestUnfinished();
+                if (workers.getQueue().offer(request, HAND_OVER_MS, TimeUnit.MILLISECONDS))
+                {
+                    return true;
+                }
+            }
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    private void fetch(final Runnable task)
+    {
+        try
+        {
+            fetchers.execute(task);
+        }
+        catch (final RejectedExecutionException | OutOfMemoryError ignore)
+        {
+            // No thread is to be had, so the request's own asks the other member.
+            task.run();
+        }
     }
 
     private void runInTime(final Runnable request)
@@ -130,7 +200,15 @@ public final class HttpEndpoint implements AutoCloseable
     private synchronized void beginReading()
     {
         unfinished.add(limits.get());
-        if (unfinished.size() > MAX_UNFINISHED)
+        if (unfinished.size() > LIMITS.connections())
+        {
+            endOldestUnfinished();
+        }
+    }
+
+    private synchronized void endOldestUnfinished()
+    {
+        if (!unfinished.isEmpty())
         {
             unfinished.removeFirst().onExceeded.run();
         }
@@ -139,6 +217,11 @@ public final class HttpEndpoint implements AutoCloseable
     private synchronized void endReading()
     {
         unfinished.remove(limits.get());
+    }
+
+    synchronized int unfinishedCount()
+    {
+        return unfinished.size();
     }
 
     /** Ends a request that takes too long. The request's thread uses it. */
@@ -206,6 +289,10 @@ public final class HttpEndpoint implements AutoCloseable
     public void close()
     {
         server.stop(0);
+        if (null != port)
+        {
+            port.close();
+        }
         workers.shutdownNow();
         fetchers.shutdownNow();
         deadlines.shutdownNow();

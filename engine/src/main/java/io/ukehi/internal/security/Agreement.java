@@ -1,14 +1,17 @@
 package io.ukehi.internal.security;
 
+import io.ukehi.internal.tcp.TcpPort;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -32,7 +35,7 @@ import javax.net.ssl.SSLSocket;
 final class Agreement
 {
     /** For the whole connection, however slowly its bytes come. */
-    static final long TIMEOUT_MS = 5_000;
+    static final long TIMEOUT_MS = TcpPort.TIMEOUT_MS;
     static final String PROTOCOL = "ukehi/1";
 
     private static final int REFUSED = 0;
@@ -71,7 +74,7 @@ final class Agreement
         socket.startHandshake();
         if (!PROTOCOL.equals(socket.getApplicationProtocol()))
         {
-            throw new IOException("it does not speak " + PROTOCOL);
+            throw new ProtocolException("it does not speak " + PROTOCOL);
         }
         chain = Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
         // No session is resumed, so none is kept.
@@ -88,12 +91,12 @@ final class Agreement
             connection, connection.getInetAddress().getHostAddress(), connection.getPort(), true)).ask();
     }
 
-    /** Answers on a connection whose first byte was read, and which the caller closes. */
-    static void answer(final Keyring keyring, final Socket connection, final int firstByte)
+    /** Answers on a connection whose first bytes were read, and which the caller closes. */
+    static void answer(final Keyring keyring, final Socket connection, final byte[] firstBytes)
         throws IOException, GeneralSecurityException
     {
         new Agreement(keyring, keyring.credentials.sockets.createSocket(
-            connection, new ByteArrayInputStream(new byte[]{(byte)firstByte}), true)).answer();
+            connection, new ByteArrayInputStream(firstBytes), true)).answer();
     }
 
     private Partner ask() throws IOException, GeneralSecurityException
@@ -170,7 +173,15 @@ final class Agreement
     {
         final Throwable cause = rootOf(failure);
         return cause instanceof EOFException || cause instanceof SocketException ||
-            cause instanceof SocketTimeoutException;
+            cause instanceof SocketTimeoutException || cause instanceof ClosedChannelException ||
+            isBrokenPipe(cause);
+    }
+
+    /** A channel reports a failed write as a plain IOException, which only its origin tells from a bad certificate. */
+    private static boolean isBrokenPipe(final Throwable cause)
+    {
+        final StackTraceElement[] frames = cause.getStackTrace();
+        return IOException.class == cause.getClass() && frames.length > 0 && frames[0].isNativeMethod();
     }
 
     /** Whether the member has said that it does not take this process's certificate. */

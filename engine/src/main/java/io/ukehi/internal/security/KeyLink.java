@@ -90,12 +90,26 @@ public final class KeyLink
             {
                 // The keyring is closed.
             }
+            catch (final OutOfMemoryError ex)
+            {
+                onNoThread(address, ex, nowNs);
+            }
         }
         else
         {
             // The member has only been silent for a while.
             isFailing = false;
         }
+    }
+
+    /** The machine gives no thread for the moment. The driver goes on with the keys that it has. */
+    private void onNoThread(final InetSocketAddress address, final OutOfMemoryError error, final long nowNs)
+    {
+        nextAskNs = nowNs + HANDSHAKE_PAUSE_NS;
+        isAsking = false;
+        final String problem = "cannot ask " + nameOf(address) + " for keys: " + error.getMessage();
+        problems.put(address, problem);
+        keyring.warn(problem);
     }
 
     private void ask(final InetSocketAddress address, final long askedNs)

@@ -18,10 +18,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.agrona.ErrorHandler;
@@ -42,6 +42,7 @@ public final class Keyring implements AutoCloseable
     private static final long FORGET_NS = MINUTES.toNanos(10);
     /** A process that runs sends more often. The keys of one that has ended are worth no warning. */
     private static final long IN_USE_NS = SECONDS.toNanos(5);
+    private static final long IDLE_THREAD_S = 60;
     private static final int MAX_KEYS_OF_PARTNER = 8;
     /** Strangers can cause warnings, so there are at most so many in a minute. */
     private static final int MAX_WARNINGS = 32;
@@ -54,7 +55,8 @@ public final class Keyring implements AutoCloseable
     final SecureRandom random = new SecureRandom();
     final long process = random.nextLong();
     final long renewalNs;
-    final ExecutorService workers;
+    /** Ask members for keys, each for one {@link KeyLink}. */
+    final ThreadPoolExecutor workers;
     final ScheduledThreadPoolExecutor timer;
     volatile Credentials credentials;
     /** Links ask for new keys when this has changed. */
@@ -87,7 +89,10 @@ public final class Keyring implements AutoCloseable
         this.errors = errors;
         credentials = Credentials.load(directory, isMember());
         final ThreadFactory threads = Thread.ofPlatform().name("ukehi-keys-", 1).daemon().factory();
-        workers = Executors.newCachedThreadPool(threads);
+        // A member keeps one thread, so that it can renew its keys when the machine gives it no more.
+        workers = new ThreadPoolExecutor(
+            isMember() ? 1 : 0, Integer.MAX_VALUE, IDLE_THREAD_S, SECONDS, new SynchronousQueue<>(), threads);
+        workers.prestartCoreThread();
         timer = new ScheduledThreadPoolExecutor(1, threads);
         timer.setRemoveOnCancelPolicy(true);
         every(1, this::readFiles);

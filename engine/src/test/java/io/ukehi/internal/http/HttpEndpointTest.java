@@ -1,10 +1,13 @@
 package io.ukehi.internal.http;
 
+import static io.ukehi.node.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.NoThreads;
+import io.ukehi.internal.TcpLimits;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -338,7 +341,7 @@ class HttpEndpointTest
         final List<Socket> sockets = new ArrayList<>();
         try
         {
-            for (int i = 0; i < HttpEndpoint.MAX_REQUESTS + 8; i++)
+            for (int i = 0; i < TcpLimits.MACHINE.answers() + 8; i++)
             {
                 sockets.add(connect());
                 send(sockets.getLast(), "GET ");
@@ -401,6 +404,49 @@ class HttpEndpointTest
                     assertEquals("HTTP/1.1 200 OK", firstLine(probe), "beside " + sockets.size());
                 }
             }
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(sockets);
+        }
+    }
+
+    @Test
+    void shouldAnswerAProbeWhenNoThreadCanBeStartedAndSlowRequestsHaveTheOthers() throws Exception
+    {
+        endpoint.close();
+        endpoint = open(0, ACCESS, TimeUnit.HOURS.toNanos(1));
+        endpoint.workers.setThreadFactory(NoThreads.FACTORY);
+        try (Socket slow = connect())
+        {
+            send(slow, "GET /status HTTP/1.1\r\nX: a");
+            await(() -> 1 == endpoint.unfinishedCount());
+            try (Socket probe = connect())
+            {
+                send(probe, "GET /health/live HTTP/1.1\r\n\r\n");
+                assertEquals("HTTP/1.1 200 OK", firstLine(probe));
+            }
+            assertNull(firstLine(slow));
+        }
+    }
+
+    /** The JDK's server alone would keep each of them for 30 s. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "GET /health/live HTTP/1.1\r\n\r\n"})
+    void shouldCloseTheOldestWhenIdleConnectionsPileUp(final String request) throws Exception
+    {
+        final List<Socket> sockets = new ArrayList<>();
+        try
+        {
+            for (int i = 0; i < TcpLimits.MACHINE.connections() + 8; i++)
+            {
+                sockets.add(connect());
+                send(sockets.getLast(), request);
+                assertTrue(request.isEmpty() || 'H' == sockets.getLast().getInputStream().read());
+            }
+            assertEquals(200, ask("GET", "/health/live").statusCode());
+            final String rest = new String(sockets.get(1).getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertEquals(request.isEmpty(), rest.isEmpty());
         }
         finally
         {

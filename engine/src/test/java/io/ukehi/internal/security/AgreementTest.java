@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.NoThreads;
+import io.ukehi.internal.TcpLimits;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.DataInputStream;
@@ -32,7 +34,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLParameters;
@@ -44,11 +46,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets keys from a member's port on loopback, and what both sides say if not. */
 class AgreementTest
 {
     private static final String BOTH = Authority.SERVER_USE + Authority.CLIENT_USE;
+    /** A complete record of TLS, with only the header of a ClientHello in it. */
+    private static final byte[] START_OF_HELLO = {22, 3, 3, 0, 4, 1, 0, 1, 0};
 
     @TempDir
     Path directory;
@@ -193,13 +198,12 @@ class AgreementTest
         }
         else
         {
-            connection.getOutputStream().write(22);
+            connection.getOutputStream().write(START_OF_HELLO);
         }
         // The port takes connections in their order.
         ask(client);
         connection.close();
-        member.workers.shutdown();
-        await(() -> 1 == ((ThreadPoolExecutor)member.workers).getActiveCount());
+        await(() -> 0 == port.port.handshakeCount());
         assertEquals(List.of(), warnings);
     }
 
@@ -247,6 +251,22 @@ class AgreementTest
         assertFalse(hasWarnedAt(10));
         link.onHeard(at(isAnswering ? 80 : 10));
         assertEquals(isAnswering, hasWarnedAt(80));
+    }
+
+    @Test
+    void shouldAskLaterWhenNoThreadCanBeStarted()
+    {
+        final ThreadFactory threads = client.workers.getThreadFactory();
+        client.workers.setThreadFactory(NoThreads.FACTORY);
+        link = new KeyLink(client, false, problems);
+        link.onSend(port.address(), at(1));
+        assertFalse(link.isAsking);
+        assertTrue(problems.get(port.address()).contains("unable to create native thread"), problems::toString);
+
+        client.workers.setThreadFactory(threads);
+        assertFalse(hasWarnedAt(10));
+        assertNotNull(link.partner());
+        assertEquals(Map.of(), problems);
     }
 
     @Test
@@ -393,28 +413,28 @@ class AgreementTest
         assertNotNull(member.key(idle));
     }
 
-    @Test
-    void shouldCloseConnectionsAboveTheLimitOfAnAddress() throws Exception
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 8})
+    void shouldGiveKeysWhenConnectionsStallBeforeTheirFirstRecordIsComplete(final int length) throws Exception
     {
-        final List<Socket> silent = new ArrayList<>();
-        while (silent.size() < 16)
+        for (int i = 0; i < TcpLimits.MACHINE.connections() + 8; i++)
         {
-            silent.add(connect());
+            connect().getOutputStream().write(START_OF_HELLO, 0, length);
         }
-        assertNotNull(ask(client), "silent ones take no place");
-        for (final Socket socket : silent)
+        assertNotNull(ask(client));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void shouldGiveKeysWhenHandshakesStallInAllPlacesOfTheAddress() throws Exception
+    {
+        final int places = TcpLimits.MACHINE.handshakes() / 2;
+        for (int i = 0; i < 2 * places; i++)
         {
-            socket.getOutputStream().write(22);
+            connect().getOutputStream().write(START_OF_HELLO);
         }
-        // One of these is closed if an agreement still has a place at that moment. Others then take its place.
-        while (isAnswered())
-        {
-            assertTrue(silent.size() < 48, "an address has fewer places than all together");
-            silent.add(connect());
-            silent.getLast().getOutputStream().write(22);
-        }
-        CloseHelper.quietCloseAll(silent);
         await(this::isAnswered);
+        assertEquals(List.of(), warnings);
     }
 
     private boolean isAnswered()
