@@ -11,10 +11,12 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +27,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.agrona.ErrorHandler;
+import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
@@ -42,6 +45,8 @@ public final class Keyring implements AutoCloseable
     private static final long FORGET_NS = MINUTES.toNanos(10);
     /** A process that runs sends more often. The keys of one that has ended are worth no warning. */
     private static final long IN_USE_NS = SECONDS.toNanos(5);
+    /** A member keeps its place through a pause or a short partition. */
+    private static final long PEER_IN_USE_NS = MINUTES.toNanos(1);
     private static final long IDLE_THREAD_S = 60;
     private static final int MAX_KEYS_OF_PARTNER = 8;
     /** Strangers can cause warnings, so there are at most so many in a minute. */
@@ -230,14 +235,34 @@ public final class Keyring implements AutoCloseable
         }
         if (isMember() && partners.size() >= partnerLimit)
         {
-            // One certificate can claim any number of processes, so the name with the most gives way.
-            partners.values().stream().collect(Collectors.groupingBy(known -> known.name)).values().stream()
-                .max(Comparator.comparingInt(List::size)).orElseThrow().stream()
-                .max(Comparator.comparingLong(known -> known.silenceNs(nowNs))).ifPresent(this::forget);
+            forget(leastNeeded(nowNs));
         }
         final Partner partner = new Partner(++partnerCount, identity.name(), otherProcess);
         partners.put(partner.number, partner);
         return partner;
+    }
+
+    /**
+     * A process that has ended gives way first. Among running clients the name with the most processes does, because
+     * one certificate can claim any number of them. A running member gives way only if nothing else is left.
+     */
+    private Partner leastNeeded(final long nowNs)
+    {
+        final Comparator<Partner> bySilence = Comparator.comparingLong(known -> known.silenceNs(nowNs));
+        final Optional<Partner> ended = partners.values().stream()
+            .filter(known -> known.silenceNs(nowNs) > (known.isPeer() ? PEER_IN_USE_NS : IN_USE_NS)).max(bySilence);
+        if (ended.isPresent())
+        {
+            return ended.get();
+        }
+        final List<Partner> clients = partners.values().stream().filter(known -> !known.isPeer()).toList();
+        final Map<String, Long> counts =
+            clients.stream().collect(Collectors.groupingBy(known -> known.name, Collectors.counting()));
+        // One with a member's certificate may be a member that joins, which this one has not asked yet.
+        return clients.stream()
+            .max(Comparator.<Partner>comparingLong(known -> counts.get(known.name))
+            .thenComparing(known -> !known.isMember()).thenComparing(bySilence))
+            .orElseGet(() -> Collections.max(partners.values(), bySilence));
     }
 
     /** Seals with a key from now on, unless its certificate was refused or replaced by one of another role. */
@@ -266,7 +291,8 @@ public final class Keyring implements AutoCloseable
 
     private void publishKeys()
     {
-        final Int2ObjectHashMap<DatagramKey.Opening> all = new Int2ObjectHashMap<>();
+        final Int2ObjectHashMap<DatagramKey.Opening> all =
+            new Int2ObjectHashMap<>(2 * keys.size(), Hashing.DEFAULT_LOAD_FACTOR);
         partners.values().forEach(partner -> partner.openingKeys.forEach(key -> all.put(key.id, key)));
         keys = all;
     }

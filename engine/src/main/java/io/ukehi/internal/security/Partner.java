@@ -58,10 +58,24 @@ public final class Partner
         return null != present && ClientIdentity.Role.MEMBER == present.role();
     }
 
+    /**
+     * Whether it has answered at a member's address. Its certificate does not tell that, because a command-line client
+     * may use that of a member.
+     */
+    boolean isPeer()
+    {
+        return null != grantedRole && isMember();
+    }
+
     /** Time since a datagram or an agreement. */
     long silenceNs(final long nowNs)
     {
-        return openingKeys.stream().mapToLong(key -> nowNs - key.usedNs).min().orElse(Long.MAX_VALUE);
+        long silenceNs = Long.MAX_VALUE;
+        for (final DatagramKey.Opening key : openingKeys)
+        {
+            silenceNs = Math.min(silenceNs, nowNs - key.usedNs);
+        }
+        return silenceNs;
     }
 
     /** Driver's thread. */
