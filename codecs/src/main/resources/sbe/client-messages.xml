@@ -2,8 +2,8 @@
 <!--
   Messages between clients and nodes.
 
-  Every block begins with the same fields. `checksum` is a CRC32C over the whole message, header and variable data included,
-  without the four bytes of the checksum itself.
+  Every block but that of Handover begins with the same fields. `checksum` is a CRC32C over the whole message, header
+  and variable data included, without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.client" id="2" version="6" semanticVersion="1.5"
@@ -28,6 +28,7 @@
         <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members of which the client has addresses; 0 if it does not say"/>
         <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
         <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Groups in each member; 0 if the node does not say"/>
+        <type name="Flag" primitiveType="uint8" presence="optional" nullValue="0" description="1 for yes; 0 for no, or if the sender does not say"/>
         <type name="Size" primitiveType="int64" presence="optional" nullValue="-1" description="Bytes as the state machine counts them; -1 if the node does not say"/>
         <type name="Time" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds since the epoch; 0 if the node does not say"/>
         <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, rising; the answer repeats it"/>
@@ -125,6 +126,7 @@
         <field name="correlationId" id="5" type="CorrelationId"/>
         <field name="responseStreamId" id="6" type="int32"/>
         <field name="endpointCount" id="8" type="EndpointCount" sinceVersion="2"/>
+        <field name="takesParts" id="9" type="Flag" sinceVersion="6" description="Whether the client takes messages in parts, and Handover. Then the node answers on a stream with short terms"/>
         <data name="responseChannel" id="7" type="varAscii" description="Aeron channel on which the client listens"/>
     </sbe:message>
 
@@ -142,6 +144,7 @@
         <field name="identity" id="11" type="Identity" sinceVersion="2"/>
         <field name="groupCount" id="12" type="GroupCount" sinceVersion="5"/>
         <field name="foreignMembers" id="13" type="int32" sinceVersion="6" description="How many of its members the node has heard from another cluster, as after another site has taken over"/>
+        <field name="takesParts" id="14" type="Flag" sinceVersion="6" description="Whether the node takes messages in parts, Handover and Confirm"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord and its bytes; they fill the message after the block">
@@ -218,6 +221,17 @@
         <field name="timeoutNs" id="8" type="Timeout" sinceVersion="4" description="The cluster ends the session when the client is silent for so long"/>
     </sbe:message>
 
+    <sbe:message name="Confirm" id="12" sinceVersion="6" description="A client without a command to send tells the leader which replies it has, so that the members can drop them. There is no answer">
+        <field name="checksum" id="1" type="Checksum"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="clientId" id="4" type="ClientId"/>
+        <field name="sessionId" id="5" type="int64" description="The session, from SessionOpened"/>
+        <field name="firstUnanswered" id="6" type="int64" description="Lowest number whose reply the client does not have"/>
+    </sbe:message>
+    <sbe:message name="Handover" id="13" sinceVersion="6" description="Either side moves to a stream with another term length. It sends this as the last message of the old stream, and as the first of the new one. It has no checksum">
+        <field name="oldStream" id="1" type="int32" description="Aeron session id of the old stream"/>
+    </sbe:message>
     <sbe:message name="StatusRequest" id="8" description="Asks a node for its status">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>

@@ -61,13 +61,14 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
-        "internal.security", "internal.options", "internal.store", "internal.service", "internal.tcp");
+        "internal.security", "internal.options", "internal.store", "internal.service", "internal.tcp",
+        "internal.connection");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica", "internal.service");
+        "internal.replica", "internal.service", "internal.connection");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
@@ -92,13 +93,15 @@ class ArchitectureTest
         "internal.raft,         'raft',                                                  'agrona'",
         "internal.consensus,    'fencing raft internal.raft',                            'agrona'",
         "internal.statemachine, 'raft statemachine internal.raft codecs.entry',          'agrona'",
-        "internal.aeron,        'statemachine internal.security',                        'agrona aeron'",
-        "internal.transport,    'statemachine internal.aeron internal.raft codecs',      'agrona aeron'",
+        "internal.connection,   'codecs.client',                                         'agrona'",
+        "internal.aeron,        'statemachine internal.security internal.connection',    'agrona aeron'",
+        "internal.transport,    'statemachine internal.aeron internal.connection internal.raft codecs', " +
+            "'agrona aeron'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log " +
             "internal.snapshot internal.raft internal.consensus internal.statemachine " +
-            "codecs.client codecs.entry', " +
+            "internal.connection codecs.client codecs.entry', " +
             "'agrona'",
-        "internal.service,      'raft statemachine internal.aeron internal.raft internal.consensus " +
+        "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
             "internal.statemachine internal.replica internal.transport codecs.client', 'agrona'",
         "internal.http,         'codecs.client internal.tcp',                            'httpserver prometheus'",
         "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
@@ -111,7 +114,7 @@ class ArchitectureTest
         "internal.trial,        'check client codecs.client kv log statemachine tap internal', " +
             "'agrona histogram json management picocli'",
         "push,                  '',                                                      'agrona'",
-        "internal.client,       'push codecs.client internal.aeron',                     'agrona aeron'",
+        "internal.client,       'push codecs.client internal.aeron internal.connection', 'agrona aeron'",
         "client,                'push raft codecs.client internal.client',               'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
         "testkit,               'log raft statemachine internal codecs',                 'agrona'",

@@ -40,6 +40,8 @@ final class DoctorCommand implements Callable<Integer>
         Addresses.check(context, findings);
         Exposure.check(context, findings);
         findings.add(Disk.check(Path.of(context.dataDirectoryName()), 2L * context.segmentLength()));
+        context.describeBudget().forEach(line -> findings.add(Finding.ok("budget", line)));
+        context.budgetWarnings().forEach(warning -> findings.add(Finding.warning("budget", "the member " + warning)));
         findings.add(Limits.sharedMemory(context));
         findings.add(Limits.openFiles(context));
         findings.add(Limits.clock());

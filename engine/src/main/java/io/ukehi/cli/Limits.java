@@ -26,7 +26,7 @@ final class Limits
         final String what = "shared memory";
         final long usable = DriverDirectory.usableLength(context.aeronDirectoryName()) / MEBIBYTE;
         final long needed = context.sharedMemoryLength() / MEBIBYTE;
-        final String detail = usable + " MiB free, the member uses up to " + needed + " MiB";
+        final String detail = usable + " MiB free, the member needs " + needed + " MiB";
         return usable < needed ?
             Finding.warning(what, detail + ": enlarge /dev/shm (for a container: --shm-size), or the member's media " +
                 "driver uses the JVM's temporary directory, which may be slower") :

@@ -137,6 +137,8 @@ final class NodeCommand implements Callable<Integer>
                 " takes clients at " + context.ownAddress().clientEndpoint() + ", " +
                 (1 == nodes.size() ? "log in " + data : nodes.size() + " groups, logs in " + data.getParent())));
             System.out.println(EventLine.of(EventLine.Level.INFO, context.describeLayout()));
+            context.describeBudget().forEach(
+                line -> System.out.println(EventLine.of(EventLine.Level.INFO, "budget: " + line)));
             if (isEcho)
             {
                 System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +
@@ -150,7 +152,7 @@ final class NodeCommand implements Callable<Integer>
             if (context.stateMachine().stateCapacity() < MIN_STORE_LENGTH)
             {
                 System.out.println(EventLine.of(EventLine.Level.WARN, "member " + context.memberId() +
-                    " has little memory, and may end under load: give it at least 96 MiB for each group " +
+                    " has little direct memory, and may end under load: give it at least 96 MiB for each group " +
                     "(-XX:MaxDirectMemorySize, or -Xmx where that is not set), and more if " +
                     "ukehi.push.retention, ukehi.max.command.length or ukehi.command.queue.length is raised"));
             }

@@ -395,8 +395,9 @@ public final class ClientContext
     static final Setting<Long> TERM_LENGTH = ALL.size(TERM_LENGTH_PROP_NAME, TERM_LENGTH_DEFAULT, 0, 1 << 30);
 
     /**
-     * Aeron term buffer for each member, three of them; a command has at most an eighth. 0: what the longest command
-     * needs (8 MiB by default).
+     * Greatest length of an Aeron term buffer; the client has three for each member. They begin with 64 KiB and grow
+     * under load, to 8 MiB at most. A member of version 0.3.0 or before needs the whole length, so a command has at
+     * most an eighth of it. 0 chooses eight times the longest command.
      */
     public ClientContext termLength(final int value)
     {

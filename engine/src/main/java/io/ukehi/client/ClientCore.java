@@ -255,7 +255,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** Sends what was offered; returns how many commands. */
     int flush()
     {
-        return isConnected() && session.isDue() ? session.flush(clock.nanoTime()) : 0;
+        return isConnected() && transport.requests.goOn(leader.member()) && session.isDue() ?
+            session.flush(clock.nanoTime()) : 0;
     }
 
     /** If a listener calls this, it takes effect at the end of the poll. */
@@ -419,6 +420,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             {
                 groupCount = Math.max(groupCount, Math.clamp(reply.groupCount(), 0, GroupStreams.MAX_GROUPS));
             }
+            from.onTakesParts(1 == reply.takesParts());
             if (leader.onConnectReply(from, reply, image, clock.nanoTime()))
             {
                 onTermOfLeader();

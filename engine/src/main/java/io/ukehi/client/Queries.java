@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.QueryReplyDecoder;
+import io.ukehi.internal.aeron.Envelope;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
@@ -115,7 +116,10 @@ final class Queries
         {
             return UkehiClient.NOT_CONNECTED;
         }
-        return length > member.maxMessageLength() - RequestPublisher.QUERY_OFFSET ? UkehiClient.MESSAGE_TOO_LARGE : 0;
+        // To send what the member would not even assemble would only hold up the connection.
+        final int limit = Math.min(Math.max(Envelope.MAX_QUERY_LENGTH, member.maxCommandLength),
+            member.maxMessageLength() - RequestPublisher.QUERY_OFFSET);
+        return length > limit ? UkehiClient.MESSAGE_TOO_LARGE : 0;
     }
 
     /** A member has answered. */

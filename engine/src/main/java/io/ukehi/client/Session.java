@@ -54,6 +54,7 @@ final class Session
     private final LeaderLink leader;
     private final ClientStats stats;
     private final CommandWindow window;
+    private final Confirmations confirmations;
     private final long messageTimeoutNs;
     private final int maxOutstanding;
     private final long backoffMinNs;
@@ -118,6 +119,7 @@ final class Session
         backoffMinNs = ctx.backoffMinNs();
         backoffMaxNs = ctx.backoffMaxNs();
         shutOuts = new ShutOuts(ctx);
+        confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         polledNs = clock.nanoTime();
         answeredNs = polledNs;
@@ -391,6 +393,7 @@ final class Session
             return 0;
         }
         gatheredLength = 0;
+        confirmations.onCommandSent(nowNs);
         final long next = window.nextToSend();
         stats.resent += Math.max(0, Math.min(sentTo, next) - first);
         sentTo = Math.max(sentTo, next);
@@ -423,12 +426,16 @@ final class Session
             requests.openSession(leader.member());
             return 1;
         }
+        // No reply can come to a command that is not sent to its end.
+        progressNs = leader.member().isSending() ? nowNs : progressNs;
         if (nowNs - progressNs >= RESEND_NS)
         {
             progressNs = nowNs;
             window.rewind();
         }
-        return flush(nowNs);
+        final int sent = flush(nowNs);
+        return leader.isFound() ?
+            sent + confirmations.doWork(leader.member(), id, window.firstUnanswered(), nowNs) : sent;
     }
 
     /** A Close has no answer, and ends the connection. The next request for a session shows whether it has worked. */
@@ -459,6 +466,7 @@ final class Session
         // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
         isInDoubt |= NONE != id && 0 == window.size() && nowNs - ledNs >= timeoutNs / 2;
         window.rewind();
+        confirmations.onTermOfLeader(window.firstUnanswered() > 1);
         openDueNs = nowNs;
         resendDueNs = nowNs;
         progressNs = nowNs;
@@ -521,6 +529,7 @@ final class Session
                     hasProgressed = true;
                     obstacle = null;
                     shutOuts.onCommitted();
+                    confirmations.onReply(length);
                     listeners.onReply(baseId + sequence, Outcome.COMMITTED, code, reply.index(), reply.token(),
                         buffer, offset, length);
                 }

@@ -210,9 +210,10 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Sends the accepted commands, as far as possible now. {@link #poll} does so too; call this if other work comes
-     * before the next poll.
+     * before the next poll. A long command goes in parts, and further calls of either method send those for which
+     * the connection has no room now.
      *
-     * @return commands sent.
+     * @return commands sent or begun.
      */
     public int flush()
     {

@@ -192,7 +192,15 @@ public enum CoverageMark
     /** A snapshot is installed. */
     SNAPSHOT_INSTALLED,
     /** A leader offers a snapshot whose last entry the follower has. */
-    SNAPSHOT_NOT_NEEDED;
+    SNAPSHOT_NOT_NEEDED,
+    /** A connection moves to a stream with another term length. */
+    STREAM_HANDED_OVER,
+    /** A reply finds its connection full, and is sent later from its session. */
+    REPLY_OWED,
+    /** A query waits until its connection has room for the answer. */
+    QUERY_HELD,
+    /** The leader writes an entry that only lets the members drop confirmed replies. */
+    REPLIES_RELEASED;
 
     /** Switches counting on. */
     public static final String PROPERTY = "ukehi.coverage.marks";

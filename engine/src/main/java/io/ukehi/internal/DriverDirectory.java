@@ -75,11 +75,17 @@ public final class DriverDirectory implements AutoCloseable
      */
     public static DriverDirectory open(final String name, final long neededLength)
     {
+        return open(choose(name, neededLength));
+    }
+
+    /** The name that {@link #open} would take, without its number. Frees the room of processes that have ended. */
+    public static String choose(final String name, final long neededLength)
+    {
         removeDead(name);
         final String temporary = Path.of(
             System.getProperty("java.io.tmpdir"), Path.of(name).getFileName().toString()).toString();
         removeDead(temporary);
-        return open(usableLength(name) < neededLength && usableLength(temporary) >= neededLength ? temporary : name);
+        return usableLength(name) < neededLength && usableLength(temporary) >= neededLength ? temporary : name;
     }
 
     /** Free bytes in the file system of a directory; {@link Long#MAX_VALUE} if unknown. */

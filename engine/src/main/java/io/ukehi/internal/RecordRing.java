@@ -62,6 +62,12 @@ public final class RecordRing
         return bytes.capacity();
     }
 
+    /** Bytes that the table of the records takes. */
+    public int slotBytes()
+    {
+        return 2 * Integer.BYTES * offsets.length;
+    }
+
     /** Whether a record of this length fits without a larger ring. */
     public boolean hasRoom(final int length)
     {
@@ -77,7 +83,7 @@ public final class RecordRing
     {
         if (next - first == offsets.length)
         {
-            growSlots();
+            resizeSlots(Math.multiplyExact(2, offsets.length));
         }
         final int room = roomOf(length);
         int at = find(room);
@@ -152,9 +158,14 @@ public final class RecordRing
         return room <= oldest ? 0 : -1;
     }
 
-    /** Gives up memory if the records need much less, but keeps this many bytes. */
-    public void trim(final int minCapacity)
+    /** Gives up memory if the records need much less, but keeps so many slots, a power of two, and bytes. */
+    public void trim(final int minSlots, final int minCapacity)
     {
+        final int slots = Math.max(minSlots, BitUtil.findNextPositivePowerOfTwo((int)(next - first) + 1));
+        if (slots < offsets.length)
+        {
+            resizeSlots(slots);
+        }
         int needed = minCapacity;
         for (long sequence = first; sequence < next; sequence++)
         {
@@ -182,9 +193,8 @@ public final class RecordRing
         bytes = target;
     }
 
-    private void growSlots()
+    private void resizeSlots(final int size)
     {
-        final int size = Math.multiplyExact(2, offsets.length);
         final int[] newOffsets = new int[size];
         final int[] newLengths = new int[size];
         for (long sequence = first; sequence < next; sequence++)

@@ -8,6 +8,7 @@ import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.FileDescriptors;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.AeronPeersContext;
@@ -45,6 +46,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private final NanoClock clock;
     /** Null with security off. Set before the node listens. */
     DriverSecurity security;
+    final ClientMemory memory;
     private Aeron aeron;
     private AeronPeers peers;
     private ClientGateway gateway;
@@ -53,11 +55,11 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     private IntPredicate introducer;
     private Exception ownChannelError;
     private boolean isListening;
-    private int clientLimit;
 
     NodeAeron(
         final NodeContext context,
         final NodeDriver driver,
+        final ClientMemory memory,
         final ErrorLog errors,
         final DropCounters drops,
         final NanoClock clock)
@@ -68,7 +70,10 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         this.clock = clock;
         settings = context.driverSettings();
         peersContext = context.peersContext();
+        this.memory = memory;
         gatewayConfig = context.gatewayConfig();
+        gatewayConfig.requestPool = memory.requestPool;
+        gatewayConfig.replyPool = memory.replyPool;
         descriptors = FileDescriptors.of(settings, clock);
     }
 
@@ -99,14 +104,15 @@ final class NodeAeron implements PeerLink, PeerLinkListener
 
     private void listen()
     {
-        if (0 == clientLimit)
+        if (null == peers)
         {
-            clientLimit = descriptors.limitClients(settings, errors);
+            memory.clientLimit = Math.min(memory.clientLimit, descriptors.limitClients(settings, errors));
         }
         peers = new AeronPeers(aeron, peersContext, this, clock.nanoTime())
             .introducer(introducer).receiver(receiver);
-        gatewayConfig.sessionLimit = clientLimit;
-        gatewayConfig.roomToOpen = descriptors::take;
+        gatewayConfig.sessionLimit = memory.clientLimit;
+        gatewayConfig.room =
+            (termLength, need) -> descriptors.take() && memory.take(aeron, termLength, need, clock.nanoTime());
         try
         {
             gateway = new ClientGateway(
@@ -144,6 +150,12 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     AeronPeers peers()
     {
         return peers;
+    }
+
+    /** Lets the budget see what is in use. There must be a media driver. */
+    void measure(final Replica replica, final long nowNs)
+    {
+        memory.doWork(aeron, peers, replica, nowNs);
     }
 
     ClientGateway gateway()

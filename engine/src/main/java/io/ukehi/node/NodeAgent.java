@@ -105,6 +105,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         clients = new ClientService(
             replica,
             aeron::gateway,
+            aeron.memory.subscriberPool,
             (operation, targetId, member, answer) -> admin.ask(operation, targetId, member, answer::accept),
             errors::count);
     }
@@ -188,6 +189,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         if (driver.isOpen())
         {
             workCount += clients.keepSessions(nowNs);
+            aeron.measure(replica, nowNs);
         }
         workCount += replica.doWork();
         commands.doTimeouts(Role.LEADER == raft.role(), nowNs);

@@ -565,7 +565,7 @@ public final class NodeContext
     }
 
     public static final String TIMER_LIMIT_PROP_NAME = "ukehi.timer.limit";
-    static final Setting<Long> TIMER_LIMIT = ALL.number(TIMER_LIMIT_PROP_NAME, 0, 0, NodeMemory.MAX_TIMER_LIMIT);
+    static final Setting<Long> TIMER_LIMIT = ALL.number(TIMER_LIMIT_PROP_NAME, 0, 0, NodeBudget.MAX_TIMER_LIMIT);
 
     /**
      * Pending timers for which this member has memory; 0 for as many as always fit into a quarter of the group's heap.
@@ -1049,6 +1049,23 @@ public final class NodeContext
         return settings.get(AERON_DIR);
     }
 
+    public static final String SHARED_MEMORY_LIMIT_PROP_NAME = "ukehi.shared.memory.limit";
+    static final Setting<Long> SHARED_MEMORY_LIMIT = ALL.size(SHARED_MEMORY_LIMIT_PROP_NAME, 0, 0, Long.MAX_VALUE);
+
+    /**
+     * Most shared memory that the member's own media driver takes. 0 chooses it by what is free at the start. Set it if
+     * several members or other programs share that memory.
+     */
+    public NodeContext sharedMemoryLimit(final long value)
+    {
+        return set(SHARED_MEMORY_LIMIT, value);
+    }
+
+    public long sharedMemoryLimit()
+    {
+        return settings.get(SHARED_MEMORY_LIMIT);
+    }
+
     public static final String IDLE_STRATEGY_PROP_NAME = "ukehi.idle.strategy";
     static final Setting<Idle> IDLE_STRATEGY = ALL.choice(IDLE_STRATEGY_PROP_NAME, Idle.WAIT);
 
@@ -1199,6 +1216,8 @@ public final class NodeContext
     private boolean isAgentInvoked;
     /** 0 until it is needed. Read once, because a container's limit may change. */
     private int processors;
+    /** Null until it is needed. */
+    private NodeBudget budget;
     private boolean isConcluded;
 
     /** Reads settings from system properties and the environment. */
@@ -1277,7 +1296,7 @@ public final class NodeContext
             printer.prefix("group " + groupId() + ": ");
         }
         maxReplyLength(Math.max(maxReplyLength(), stateMachine.maxReplyLength()));
-        stateMachine.onMemoryPlan(groups(), NodeMemory.directLength(this));
+        stateMachine.onMemoryPlan(groups(), NodeBudget.directLength(this));
         isConcluded = true;
         return this;
     }
@@ -1352,12 +1371,49 @@ public final class NodeContext
     }
 
     /**
-     * Greatest length of the files that the node's own media driver may come to have in shared memory, in bytes. For
+     * Shared memory in bytes that the member's own media driver needs for the other members and for 128 clients. For
      * containers, whose shared memory is limited.
      */
     public long sharedMemoryLength()
     {
-        return SharedMemory.neededLength(driverSettings(), peersContext().lengthPerPeer());
+        return SharedMemory.neededLength(driverSettings(), groups() * peersContext().lengthPerPeer());
+    }
+
+    /**
+     * Lines for a log, after {@link #conclude()}: how many clients the member takes, and how much memory it may take
+     * for what. The wording may change.
+     */
+    public List<String> describeBudget()
+    {
+        return concludedBudget().describe();
+    }
+
+    /**
+     * What this machine lacks for these settings, after {@link #conclude()}; empty if everything fits. The node passes
+     * the same to its error handler when it starts. The wording may change.
+     */
+    public List<String> budgetWarnings()
+    {
+        return concludedBudget().warnings();
+    }
+
+    private NodeBudget concludedBudget()
+    {
+        if (!isConcluded)
+        {
+            throw new IllegalStateException("a budget follows from all settings: launch the node or conclude() first");
+        }
+        return budget();
+    }
+
+    /** Made once, before the media driver takes any shared memory. */
+    NodeBudget budget()
+    {
+        if (null == budget)
+        {
+            budget = new NodeBudget(this, NodeBudget.Machine.of(this));
+        }
+        return budget;
     }
 
     /** The settings of the consensus rules, without what the member finds in its data directory or draws. */
@@ -1404,7 +1460,7 @@ public final class NodeContext
         return new SessionLimits(
             sessionLimit(), Math.max(sessionTimeoutNs(), MIN_SESSION_TIMEOUT_NS),
             sessionCommandLimit(), sessionReplyLength(), sessionInflightLength(), pushRetention(),
-            NodeMemory.keptRepliesLength(this));
+            budget().keptRepliesLength);
     }
 
     ReplicaLimits replicaLimits()
@@ -1412,7 +1468,7 @@ public final class NodeContext
         return new ReplicaLimits(
             applyLimit(), pendingLimit(), maxReplyLength(),
             FencingToken.MAX_PART, sessionLimits(), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT,
-            pendingLength(), NodeMemory.timerLimit(this));
+            pendingLength(), budget().timerLimit);
     }
 
     DriverSettings driverSettings()
@@ -1441,7 +1497,6 @@ public final class NodeContext
         config.sessionTimeoutNs = sessionTimeoutNs();
         config.maxCommandLength = maxCommandLength();
         config.maxReplyLength = maxReplyLength();
-        config.replyQueuesLength = NodeMemory.replyQueuesLength(this);
         return config;
     }
 

@@ -125,7 +125,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         this.driver = new NodeDriver(
             context.driverSettings(), context.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);
-        this.aeron = new NodeAeron(context, driver, errors, drops, clock);
+        this.aeron = new NodeAeron(context, driver, new ClientMemory(context, shared, errors), errors, drops, clock);
         this.commands = new EmbeddedCommands(
             // Negative, because ids of clients' sessions are positive.
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
@@ -157,6 +157,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             aeron.security = null == shared ? NodeSecurity.open(context, errors) : shared.security;
             security = null == shared || 0 == context.groupId() ? aeron.security : null;
             driver.securedBy(aeron.security);
+            driver.limitedBy(aeron.memory.streams);
             http = context.groups() > 1 ?
                 null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
@@ -295,6 +296,11 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         new NodeThread(flusherRunner, agent.roleName() + "-flusher").start();
         new NodeThread(snapshotRunner, agent.roleName() + "-snapshots").start();
         events.add(EventLine.Level.INFO, layout.text());
+        if (0 == context.streamGroup())
+        {
+            context.budgetWarnings().forEach(
+                warning -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + warning)));
+        }
         if (context.useAgentInvoker())
         {
             invokedCycle = new InvokedCycle(agent, clock);

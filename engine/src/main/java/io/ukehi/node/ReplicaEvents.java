@@ -198,6 +198,12 @@ final class ReplicaEvents extends ClientReplies
     }
 
     @Override
+    public boolean hasRoomForAnswer(final long sessionId, final int length)
+    {
+        return sessionId == commands.sessionId() || super.hasRoomForAnswer(sessionId, length);
+    }
+
+    @Override
     public void onQueryFailed(final QueryFailedException failure)
     {
         failedQueries.report(QueryFailedException.class, () -> failure);

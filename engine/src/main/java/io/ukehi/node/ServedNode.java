@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.client.Outcome;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.ErrorLog;
@@ -350,6 +351,7 @@ final class ServedNode implements ServedMember
             "member", Integer.toString(context.memberId()), "cluster", Long.toString(context.clusterId()),
             "group", Integer.toString(context.groupId()));
         counters.measure(metrics);
+        parts.aeron.memory.measure(metrics);
         metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
         metrics.counters(
             "ukehi_messages_dropped", "Invalid messages dropped, by reason", "reason", parts.dropCounts());

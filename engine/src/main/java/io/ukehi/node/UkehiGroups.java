@@ -128,11 +128,14 @@ public final class UkehiGroups implements AutoCloseable
         {
             Stream.of(contexts).forEach(UkehiGroups::checkDirectory);
         }
+        // Each budget goes by the shared memory that is free before the driver takes any.
+        Stream.of(contexts).forEach(NodeContext::budget);
         if (DriverMode.EXTERNAL != first.driverMode())
         {
             security = NodeSecurity.open(first, errors);
             driver = new SharedDriver(first.driverSettings(), contexts.length, first.peersContext().lengthPerPeer(),
-                first.layout().isWaiting(), security, errors, SystemNanoClock.INSTANCE);
+                first.layout().isWaiting(), security, first.budget().newClientStreams(errors), errors,
+                SystemNanoClock.INSTANCE);
         }
         final List<ServedMember> served = new ArrayList<>();
         for (int id = 0; id < contexts.length; id++)

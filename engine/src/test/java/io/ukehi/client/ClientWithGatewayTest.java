@@ -19,9 +19,9 @@ import io.ukehi.internal.FreePorts;
 import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.ClientGatewayConfig;
-import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.internal.transport.KeepingHandler;
 import io.ukehi.statemachine.ClientIdentity;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -48,12 +48,11 @@ class ClientWithGatewayTest implements IdleStrategy
     private UkehiClient client;
 
     /** A gateway behind which every command is committed at once. */
-    private static final class Member implements ClientHandler, AutoCloseable
+    private static final class Member extends KeepingHandler implements AutoCloseable
     {
         private final DropCounters drops = new DropCounters();
         private final int id;
         private final int port;
-        private final ClientGateway gateway;
         /** Null if commands are accepted. */
         private ReplyCode answer;
         private QueryCode queryAnswer = QueryCode.ANSWERED;
@@ -83,9 +82,9 @@ class ClientWithGatewayTest implements IdleStrategy
             }
             if (null == answer)
             {
-                gateway.reply(
-                    command.clientId, command.correlationId, ReplyCode.COMMITTED, 40 + command.correlationId, 9,
-                    command.buffer, command.offset + IDS_LENGTH, command.length - IDS_LENGTH);
+                final byte[] reply = new byte[command.length - IDS_LENGTH];
+                command.buffer.getBytes(command.offset + IDS_LENGTH, reply);
+                commit(command.clientId, command.correlationId, 40 + command.correlationId, 9, reply);
             }
             return answer;
         }

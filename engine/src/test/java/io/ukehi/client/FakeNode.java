@@ -32,8 +32,12 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyEncoder;
 import io.ukehi.codecs.client.ReplyRecordEncoder;
 import io.ukehi.codecs.client.SessionOpenedEncoder;
+import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.codecs.client.StatusRequestDecoder;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.codecs.client.StreamDataEncoder;
+import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.MessageSeal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +49,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The client's side of a node, told by a test what to answer. Serves one client at a time and does something only when
- * it is stepped.
+ * it is stepped. Like a released version, it takes no messages in parts.
  */
 public final class FakeNode implements AutoCloseable
 {
@@ -114,6 +118,7 @@ public final class FakeNode implements AutoCloseable
     /** Connects that it has no time for. */
     public int connectsToIgnore;
     public int closeCount;
+    public int subscribeCount;
     public int keepAliveCount;
     public int commandMessageCount;
     public long clientId;
@@ -330,6 +335,8 @@ public final class FakeNode implements AutoCloseable
                 keepAliveCount++;
                 unsent.add(keepAlive(clusterId, groupId, clientId));
             }
+            case SubscribeDecoder.TEMPLATE_ID ->
+                onSubscribe(new SubscribeDecoder().wrapAndApplyHeader(message, offset, header));
             case CloseDecoder.TEMPLATE_ID -> closeCount++;
             default -> throw new AssertionError("a client does not send " + header.templateId());
         }
@@ -372,7 +379,7 @@ public final class FakeNode implements AutoCloseable
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(correlationId)
             .term(term).nodeId(nodeId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
-            .identity(identity).groupCount(1).foreignMembers(foreignMembers);
+            .identity(identity).groupCount(1).foreignMembers(foreignMembers).takesParts((short)0);
         send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }
 
@@ -406,6 +413,18 @@ public final class FakeNode implements AutoCloseable
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(message.correlationId())
             .nodeId(nodeId).leaderId(leaderId).code(adminCode).text(adminText);
         send(adminReply.limit());
+    }
+
+    /** It has no commands before index 24, and no snapshot. */
+    private void onSubscribe(final SubscribeDecoder message)
+    {
+        subscribeCount++;
+        final StreamDataEncoder data = new StreamDataEncoder();
+        data.wrapAndApplyHeader(buffer, 0, headerEncoder)
+            .groupId(groupId).clusterId(clusterId).clientId(clientId).subscriptionId(message.subscriptionId())
+            .sentBefore(0).position(SourceKind.LOG == message.source() ? 24 : 0).remaining(0)
+            .code(StreamCode.POSITION_GONE);
+        send(data.limit());
     }
 
     private void openSession()

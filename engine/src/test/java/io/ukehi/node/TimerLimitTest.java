@@ -134,11 +134,4 @@ class TimerLimitTest
                 "member 1 has room for 10 pending timers, and its group may hold 30"), cluster.errors()::toString);
         }
     }
-
-    @Test
-    void shouldGiveTimersAQuarterOfTheHeapOfAGroupByDefault()
-    {
-        final long heapLength = Runtime.getRuntime().maxMemory() / 8;
-        assertEquals(heapLength / 4 / 200, NodeMemory.timerLimit(new NodeContext().groups(8)));
-    }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
 import java.util.ArrayList;
@@ -44,6 +45,12 @@ final class Calls
         user.check(sequence <= calls.size(), "a client sends its commands in order");
         final byte[] given = calls.get((int)sequence - 1).command;
         user.check(null == given || Arrays.equals(given, command), "a client sends a command as its caller gave it");
+    }
+
+    void onConfirmed(final ConfirmDecoder confirm)
+    {
+        final long sessionId = confirm.sessionId();
+        firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), confirm.firstUnanswered()));
     }
 
     /** The call whose command is being applied. */

@@ -1,12 +1,12 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.aeron.Outlet;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.LinkSettings;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /** The machine of a {@link User}: its clock, its address, its links to the members, and the port of its client. */
@@ -135,9 +135,23 @@ final class ClientHost
         }
 
         @Override
-        public Outlet open(final ClientEndpoint member)
+        public Outlet open(final ClientEndpoint member, final int termLength, final boolean isGrowth)
         {
-            return world.clientNetwork().open(station, member.channel(), member.streamId());
+            final Pipe pipe = world.clientNetwork().open(station, member.channel(), member.streamId(), termLength);
+            pipe.isGrowth = isGrowth;
+            return pipe;
+        }
+
+        @Override
+        public TermLengths termLengths()
+        {
+            return world.clientNetwork().terms;
+        }
+
+        @Override
+        public boolean hasImage(final int image)
+        {
+            return station.hasImage(image);
         }
 
         @Override
@@ -165,11 +179,14 @@ final class ClientHost
         }
 
         @Override
-        public boolean onMessage(final int image, final DirectBuffer buffer, final int length)
+        public boolean onFragment(final int image, final Pipe.Fragment fragment)
         {
-            wire.onReceived(buffer);
-            receiver.onMessage(image, buffer, 0, length);
-            return true;
+            if (null != fragment.whole())
+            {
+                wire.onReceived(fragment.whole());
+            }
+            return receiver.onFragment(
+                image, fragment.flags(), fragment.messageLength(), fragment.bytes(), 0, fragment.bytes().capacity());
         }
 
         @Override

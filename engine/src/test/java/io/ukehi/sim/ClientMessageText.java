@@ -3,8 +3,10 @@ package io.ukehi.sim;
 import io.ukehi.codecs.client.CloseDecoder;
 import io.ukehi.codecs.client.CommandDecoder;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.codecs.client.ConnectDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.HandoverDecoder;
 import io.ukehi.codecs.client.KeepAliveDecoder;
 import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
@@ -62,6 +64,8 @@ final class ClientMessageText
                 new StatusReplyDecoder().wrapAndApplyHeader(message, 0, header).toString();
             case KeepAliveDecoder.TEMPLATE_ID ->
                 new KeepAliveDecoder().wrapAndApplyHeader(message, 0, header).toString();
+            case ConfirmDecoder.TEMPLATE_ID -> new ConfirmDecoder().wrapAndApplyHeader(message, 0, header).toString();
+            case HandoverDecoder.TEMPLATE_ID -> new HandoverDecoder().wrapAndApplyHeader(message, 0, header).toString();
             case CloseDecoder.TEMPLATE_ID -> "[Close]";
             default -> "template " + header.templateId();
         };

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.connection.TermLengths;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,8 @@ final class ClientNetwork
     /** A sender believes for so long that a receiver is there which it no longer hears. */
     final long staleNs;
     final int datagramLength;
+    /** As much shorter than the real ones as messages are here. */
+    final TermLengths terms;
     private final int bufferLength;
     private final World world;
     private final SimSettings settings;
@@ -29,6 +32,10 @@ final class ClientNetwork
         staleNs = random.between(10 * SimSettings.MS, 3_000 * SimSettings.MS);
         datagramLength = random.between(128, 1376);
         bufferLength = random.between(256, 256 + random.nextInt(random.nextBoolean() ? 2_000 : 64_000));
+        final int least = 256 << random.nextInt(4);
+        terms = new TermLengths(
+            least, least * (TermLengths.LONG / TermLengths.SHORT),
+            random.between(SimSettings.MS, 30 * SimSettings.MS));
     }
 
     /** {@code ID=HOST:PORT} of members, as in a client's settings. */
@@ -74,10 +81,16 @@ final class ClientNetwork
     }
 
     /** @param channel may have parameters behind its endpoint. */
-    Pipe open(final Station from, final String channel, final int streamId)
+    Pipe open(final Station from, final String channel, final int streamId, final int termLength)
     {
         final int end = channel.indexOf('|');
-        return new Pipe(this, from, channel, end < 0 ? channel : channel.substring(0, end), streamId, ++lastImage);
+        return new Pipe(
+            this, from, channel, end < 0 ? channel : channel.substring(0, end), streamId, termLength, ++lastImage);
+    }
+
+    void onSentInParts()
+    {
+        world.hit(FaultKind.MESSAGE_IN_PARTS);
     }
 
     long timeNs()

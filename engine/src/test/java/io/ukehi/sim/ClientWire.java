@@ -4,8 +4,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.client.CommandDecoder;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.codecs.client.ConnectDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.ConnectReplyEncoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
 import io.ukehi.codecs.client.QueryCode;
@@ -79,8 +81,9 @@ final class ClientWire
         {
             case CommandDecoder.TEMPLATE_ID -> onCommands(sent);
             case SubscribeDecoder.TEMPLATE_ID -> onSubscribe(sent);
-            case ConnectDecoder.TEMPLATE_ID ->
-                message = version < ConnectDecoder.endpointCountSinceVersion() ? withoutEndpointCount(sent) : sent;
+            case ConfirmDecoder.TEMPLATE_ID ->
+                world.calls().onConfirmed(new ConfirmDecoder().wrapAndApplyHeader(sent, 0, header));
+            case ConnectDecoder.TEMPLATE_ID -> message = isReleased() ? asReleased(sent) : sent;
             default ->
             {
             }
@@ -126,15 +129,28 @@ final class ClientWire
         }
     }
 
-    private static UnsafeBuffer withoutEndpointCount(final UnsafeBuffer connect)
+    private UnsafeBuffer asReleased(final UnsafeBuffer connect)
     {
-        final int kept = HEADER_LENGTH + ConnectDecoder.endpointCountEncodingOffset();
+        final int blockLength = version < ConnectDecoder.endpointCountSinceVersion() ?
+            ConnectDecoder.endpointCountEncodingOffset() : ConnectDecoder.takesPartsEncodingOffset();
+        final int kept = HEADER_LENGTH + blockLength;
         final int restOffset = HEADER_LENGTH + ConnectDecoder.BLOCK_LENGTH;
         final UnsafeBuffer old = new UnsafeBuffer(new byte[kept + connect.capacity() - restOffset]);
         old.putBytes(0, connect, 0, kept);
         old.putBytes(kept, connect, restOffset, connect.capacity() - restOffset);
-        new MessageHeaderEncoder().wrap(old, 0).blockLength(ConnectDecoder.endpointCountEncodingOffset());
+        new MessageHeaderEncoder().wrap(old, 0).blockLength(blockLength);
         return old;
+    }
+
+    /** Returns a member's message as it arrives. A released client does not learn that the member takes parts. */
+    UnsafeBuffer onAddressed(final UnsafeBuffer message)
+    {
+        if (isReleased() && ConnectReplyDecoder.TEMPLATE_ID == header.wrap(message, 0).templateId())
+        {
+            new ConnectReplyEncoder().wrap(message, HEADER_LENGTH).takesParts((short)0);
+            seal.seal(message, 0, message.capacity());
+        }
+        return message;
     }
 
     /** Nobody who has applied the committed log has a session that a member calls lost. */

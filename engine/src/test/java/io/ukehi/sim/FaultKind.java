@@ -129,6 +129,12 @@ public enum FaultKind
     CONNECTION_FULL,
     /** Such a connection breaks, and loses the messages in it. */
     CONNECTION_BROKEN,
+    /** A message is too long for such a connection, and goes in parts. */
+    MESSAGE_IN_PARTS,
+    /** A member has no shared memory for a stream to or from a client. */
+    STREAM_REFUSED,
+    /** A client gets a reply for which the member has borrowed from its pool. */
+    LONG_REPLY,
     /** A client cannot reach some members, or any, for a while. */
     CLIENT_CUT_OFF,
     /** A client's machine gets another address. */

@@ -155,11 +155,11 @@ final class MemberChanges
         }
     }
 
-    /** The limit of timers after the committed entries up to an index. */
-    int timerLimitAt(final long index)
+    /** What the members have agreed on in the committed entries up to an index. */
+    Configuration agreedAt(final long index)
     {
         final Map.Entry<Long, Configuration> entry = committed.floorEntry(index);
-        return null == entry ? Configuration.NO_TIMER_LIMIT : entry.getValue().timerLimit();
+        return null == entry ? Configuration.NONE : entry.getValue();
     }
 
     /** Checks that a node's members are those in its log, or in the snapshot before it (thesis 4.1). */

@@ -35,6 +35,7 @@ final class MutantCatalogue
         MUTANTS.addAll(PushMutants.all());
         MUTANTS.addAll(TapMutants.all());
         MUTANTS.addAll(ClientMutants.all());
+        MUTANTS.addAll(BudgetMutants.all());
         MUTANTS.addAll(DamageMutants.all());
     }
 
@@ -268,19 +269,17 @@ final class MutantCatalogue
         MUTANTS.add(new Mutant(
             "a repeated command is applied again", 29, "internal/statemachine/SessionApplier", List.of(
             new Mutant.Edit("if (sequence <= session.lastSequence())", "if (sequence < session.lastSequence())"),
-            new Mutant.Edit("else if (sequence == session.lastSequence() + 1 &&",
-                "else if (sequence <= session.lastSequence() + 1 &&"))));
+            new Mutant.Edit("isNext = sequence == session", "isNext = sequence <= session"))));
         add(29, "a reply is forgotten before its client has it", "internal/statemachine/SessionState",
             "firstUnanswered = Math.clamp(newFirstUnanswered, firstUnanswered, lastSequence + 1);",
             "firstUnanswered = lastSequence + 1;");
         add(29, "a command is applied before one that came before it", "internal/statemachine/SessionApplier",
-            "else if (sequence == session.lastSequence() + 1 &&", "else if (");
+            "else if (isNext &&", "else if (");
         add(29, "a session expires by the clock of the replica", "internal/statemachine/Sessions",
             "timeNs += Math.min(MAX_STEP_NS, entryClusterTimeNs - clusterTimeNs);",
             "timeNs += System.nanoTime() & 1023;");
-        add(24, "what was proposed in an earlier term counts as under way", "internal/statemachine/SessionState",
-            "return proposedTerm == term ? Math.max(proposedSequence, lastSequence) + 1 : lastSequence + 1;",
-            "return Math.max(proposedSequence, lastSequence) + 1;");
+        add(24, "what was proposed in an earlier term counts as under way", "internal/statemachine/SessionProposals",
+            "            sequence = 0;\n", "");
     }
 
     private static void reads()

@@ -131,6 +131,12 @@ final class NodeListener extends ClientReplies
     }
 
     @Override
+    public boolean hasRoomForAnswer(final long clientId, final int length)
+    {
+        return 0 == clientId || super.hasRoomForAnswer(clientId, length);
+    }
+
+    @Override
     public void onSessionOpened(final long clientId, final SessionState session)
     {
         Violation.check(null == session || clientId == session.clientId(), "a session is its client's", node.id(), 0);

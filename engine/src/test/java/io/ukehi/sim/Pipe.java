@@ -1,21 +1,30 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An Aeron publication and its image, as the simulator has them. Messages keep their order, and the buffer is bounded.
+ * An Aeron publication and its image, as the simulator has them. Fragments keep their order, and the buffer is bounded.
  * A link that is cut only delays them. They are lost when the connection breaks, or another process takes the address.
  * The sender believes for a while that it is still connected, and a process that takes the address gets what is sent
  * from then on.
  */
 final class Pipe implements Outlet
 {
-    private static final int MAX_MESSAGE_LENGTH = 32 * 1024;
+    /** Connect and its answer always go in one piece, as in Aeron's shortest terms. */
+    private static final int LEAST_MESSAGE_LENGTH = 160;
+    private static final int MESSAGES_PER_TERM = 8;
+    private static final int LONG_BUFFER_FACTOR = 4;
 
-    private record Message(long dueNs, UnsafeBuffer bytes)
+    /**
+     * A message, or a part of one.
+     *
+     * @param whole the message that it ends, for the observers; null if more parts follow.
+     */
+    record Fragment(long dueNs, int flags, int messageLength, UnsafeBuffer bytes, UnsafeBuffer whole)
     {
     }
 
@@ -25,7 +34,10 @@ final class Pipe implements Outlet
     private final String address;
     private final int streamId;
     private final int image;
-    private final ArrayDeque<Message> messages = new ArrayDeque<>();
+    private final int termLength;
+    private final ArrayDeque<Fragment> messages = new ArrayDeque<>();
+    /** Whether the sender goes on without it if the member has no room. */
+    boolean isGrowth;
     private Station to;
     private int length;
     private long connectedNs;
@@ -42,8 +54,10 @@ final class Pipe implements Outlet
         final String channel,
         final String address,
         final int streamId,
+        final int termLength,
         final int image)
     {
+        this.termLength = termLength;
         this.address = address;
         this.network = network;
         this.from = from;
@@ -87,7 +101,7 @@ final class Pipe implements Outlet
         final long nowNs = network.timeNs();
         final boolean isFresh = null != to && nowNs - heardNs <= network.staleNs;
         final Station there = network.at(address);
-        if (null == there || network.isCut(from, there))
+        if (null == there || network.isCut(from, there) || there != to && !there.admits(this))
         {
             return isFresh && nowNs >= connectedNs;
         }
@@ -130,7 +144,25 @@ final class Pipe implements Outlet
     @Override
     public int maxMessageLength()
     {
-        return isClosed ? 0 : MAX_MESSAGE_LENGTH;
+        return isClosed ? 0 : Math.max(LEAST_MESSAGE_LENGTH, termLength / MESSAGES_PER_TERM);
+    }
+
+    @Override
+    public int termLength()
+    {
+        return termLength;
+    }
+
+    @Override
+    public int image()
+    {
+        return image;
+    }
+
+    @Override
+    public boolean isDrained()
+    {
+        return messages.isEmpty() || !isConnected();
     }
 
     @Override
@@ -142,28 +174,62 @@ final class Pipe implements Outlet
         final int secondOffset,
         final int secondLength)
     {
-        if (!isConnected())
+        if (!hasRoom())
         {
             return isClosed ? LOST : LATER;
-        }
-        if (network.pushesBack(length))
-        {
-            return LATER;
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[firstLength + secondLength]);
         bytes.putBytes(0, first, firstOffset, firstLength);
         bytes.putBytes(firstLength, second, secondOffset, secondLength);
+        final UnsafeBuffer onWire = onSent(bytes);
+        return send(MessageAssembler.WHOLE, onWire.capacity(), onWire, onWire);
+    }
+
+    @Override
+    public int offerPart(
+        final DirectBuffer buffer, final int offset, final int partLength, final int at, final int messageLength)
+    {
+        if (!hasRoom())
+        {
+            return isClosed ? LOST : LATER;
+        }
+        // The earlier parts may have gone through another stream, but the sender's buffer has them all.
+        final boolean isLast = at + partLength == messageLength;
+        final UnsafeBuffer whole = isLast ? new UnsafeBuffer(Calls.bytes(buffer, offset - at, messageLength)) : null;
+        if (isLast)
+        {
+            network.onSentInParts();
+            onSent(new UnsafeBuffer(whole.byteArray().clone()));
+        }
+        return send((0 == at ? MessageAssembler.FIRST : 0) | (isLast ? MessageAssembler.LAST : 0), messageLength,
+            new UnsafeBuffer(Calls.bytes(buffer, offset, partLength)), whole);
+    }
+
+    private boolean hasRoom()
+    {
+        return isConnected() && !network.pushesBack(termLength > network.terms.least() ?
+            length / LONG_BUFFER_FACTOR : length);
+    }
+
+    /** Returns the message as a released version would have sent or read it. */
+    private UnsafeBuffer onSent(final UnsafeBuffer message)
+    {
+        if (null != from.host && from.host.isTraced())
+        {
+            from.host.say("sends to node " + to.nodeId + ": " + ClientMessageText.of(message));
+        }
+        return null == from.host ? to.host.wire.onAddressed(message) : from.host.wire.onSent(message);
+    }
+
+    private int send(final int flags, final int messageLength, final UnsafeBuffer bytes, final UnsafeBuffer whole)
+    {
         // What is sent at one moment travels in one datagram.
         final long dueNs = sentNs == network.timeNs() && !messages.isEmpty() ?
             messages.getLast().dueNs : network.timeNs() + network.delayNs(from, to);
         sentNs = network.timeNs();
-        messages.add(new Message(dueNs, null == from.host ? bytes : from.host.wire.onSent(bytes)));
-        if (null != from.host && from.host.isTraced())
-        {
-            from.host.say("sends to node " + to.nodeId + ": " + ClientMessageText.of(bytes));
-        }
-        length += messages.getLast().bytes.capacity();
-        if (network.breaks())
+        messages.add(new Fragment(dueNs, flags, messageLength, bytes, whole));
+        length += bytes.capacity();
+        if (null != whole && network.breaks())
         {
             drop();
             lostNs = dueNs;
@@ -190,17 +256,17 @@ final class Pipe implements Outlet
         int count = 0;
         while (count < limit && !messages.isEmpty() && messages.peek().dueNs <= nowNs && !network.isCut(from, to))
         {
-            final UnsafeBuffer bytes = messages.peek().bytes;
-            if (null != at.host && at.host.isTraced())
+            final Fragment fragment = messages.peek();
+            if (null != at.host && at.host.isTraced() && null != fragment.whole)
             {
-                at.host.say("reads from node " + from.nodeId + ": " + ClientMessageText.of(bytes));
+                at.host.say("reads from node " + from.nodeId + ": " + ClientMessageText.of(fragment.whole));
             }
-            if (!reader.onMessage(image, bytes, bytes.capacity()))
+            if (!reader.onFragment(image, fragment))
             {
                 break;
             }
             messages.remove();
-            length -= bytes.capacity();
+            length -= fragment.bytes.capacity();
             count++;
         }
         return count;

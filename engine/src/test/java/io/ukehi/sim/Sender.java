@@ -7,7 +7,9 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.connection.MessageSender;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -156,8 +158,8 @@ final class Sender extends User implements ReplyListener, QueryListener
 
     private boolean offerCommand()
     {
-        final Call call = Phase.FAULTS == phase && world.dialect().isKeyValue() && 0 == random.nextInt(4) ?
-            newTransaction() : newCommand(random.nextInt(4));
+        final Call call = wantsLongReply() ? new Call(Call.NO_OP, LongReplies.request(random, 0)) :
+            world.dialect().isKeyValue() && happens(4) ? newTransaction() : newCommand(random.nextInt(4));
         final long id = client.offer(new UnsafeBuffer(call.command), 0, call.command.length);
         if (id < 0)
         {
@@ -173,10 +175,17 @@ final class Sender extends User implements ReplyListener, QueryListener
         return true;
     }
 
+    private boolean wantsLongReply()
+    {
+        return world.hasLongReplies() && 0 == random.nextInt(8);
+    }
+
     private boolean offerQuery()
     {
         final Consistency consistency = CONSISTENCIES[random.nextInt(CONSISTENCIES.length)];
-        final Read read = beginRead(Consistency.STALE == consistency);
+        final Read read = !wantsLongReply() ? beginRead(Consistency.STALE == consistency) : new Read(
+            0, LongReplies.request(random, happens(4) ? random.nextInt(LongReplies.MAX_LENGTH) : 0), Call.NO_OP, 0,
+            List.of());
         final UnsafeBuffer query = new UnsafeBuffer(read.query());
         final long id =
             client.offerQuery(consistency, Long.MAX_VALUE, UkehiClient.ANY_MEMBER, query, 0, query.capacity());
@@ -199,6 +208,7 @@ final class Sender extends User implements ReplyListener, QueryListener
         check(null != call, "a command ends once");
         if (Outcome.COMMITTED == outcome)
         {
+            isLongReply(call.command, buffer, offset, length);
             onCommitted(call, index, Calls.bytes(buffer, offset, length));
             isProven = Phase.HEALTHY == phase && lastCount > 0;
             lastCount -= isProven ? 1 : 0;
@@ -232,11 +242,27 @@ final class Sender extends User implements ReplyListener, QueryListener
     {
         final Read read = reads.remove(correlationId);
         check(null != read, "a query ends once");
-        if (QueryCode.ANSWERED == code)
+        if (QueryCode.ANSWERED == code && !isLongReply(read.query(), buffer, offset, length))
         {
             onAnswer(read, index, decode(Calls.bytes(buffer, offset, length)));
         }
         misbehave();
+    }
+
+    /** Whether a request has asked for a long reply. If so, this method checks the reply. */
+    private boolean isLongReply(final byte[] request, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] expected =
+            world.hasLongReplies() ? LongReplies.replyTo(new UnsafeBuffer(request), 0, request.length) : null;
+        if (null != expected)
+        {
+            check(Arrays.equals(expected, Calls.bytes(buffer, offset, length)), "a long reply arrives whole");
+        }
+        if (length > MessageSender.SHORT_LENGTH)
+        {
+            world.hit(FaultKind.LONG_REPLY);
+        }
+        return null != expected;
     }
 
     @Override

@@ -1,8 +1,12 @@
 package io.ukehi.sim;
 
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.replica.Replica;
@@ -22,6 +26,8 @@ final class SimGateway implements GatewayPort
     private final DropCounters drops = new DropCounters();
     private final ClientNetwork network;
     private final Station station;
+    private final CountedMemory memory;
+    private final Fragments fragments = new Fragments();
     private ClientService service;
 
     SimGateway(final World world, final int memberId, final Station station, final SimRandom random)
@@ -32,9 +38,13 @@ final class SimGateway implements GatewayPort
         config.sessionLimit = 32;
         config.sessionTimeoutNs = world.settings().sessionLimits.timeoutNs();
         config.maxCommandLength = world.dialect().maxCommandLength();
-        config.maxReplyLength = SimApplication.MAX_LENGTH;
-        // The shortest queue holds one longest reply.
-        config.replyQueueLength = random.between(1, 8 * SimApplication.MAX_LENGTH);
+        config.maxReplyLength = world.maxReplyLength();
+        memory = new CountedMemory(world, station, random);
+        station.memory = memory;
+        config.terms = network.terms;
+        config.room = memory::take;
+        config.requestPool = memory.requestPool;
+        config.replyPool = memory.replyPool;
         gateway = new ClientGateway(this, config, drops, null);
         gateway.onLeader(0, RaftListener.NO_LEADER, false, true);
     }
@@ -43,7 +53,7 @@ final class SimGateway implements GatewayPort
     void serve(final Replica replica)
     {
         final ClientService.Admin nobody = (operation, id, member, answer) -> answer.accept(AdminCode.UNSUPPORTED, "");
-        service = new ClientService(replica, () -> gateway, nobody, () -> 0);
+        service = new ClientService(replica, () -> gateway, new BufferPool(Long.MAX_VALUE), nobody, () -> 0);
         onConfiguration(replica.raft().configuration(), replica.raft().configurationIndex());
         network.listen(station);
     }
@@ -66,23 +76,40 @@ final class SimGateway implements GatewayPort
     /** The part of a cycle after the replica's work. Returns work done. */
     int send(final long nowNs)
     {
-        return service.doWork(nowNs);
+        final int workCount = service.doWork(nowNs);
+        memory.check(gateway.sessionCount());
+        return workCount;
     }
 
     @Override
     public Outlet open(final String channel, final int streamId)
     {
-        return network.open(station, channel, streamId);
+        return network.open(station, channel, streamId,
+            Integer.parseInt(ChannelUri.parse(channel).get(CommonContext.TERM_LENGTH_PARAM_NAME)));
     }
 
     @Override
-    public int poll(final Receiver receiver, final int fragmentLimit)
+    public int poll(final Receiver remote, final Receiver local, final int fragmentLimit)
     {
-        return station.poll((image, buffer, length) -> receiver.onMessage(null, buffer, 0, length), fragmentLimit);
+        fragments.receiver = remote;
+        return station.poll(fragments, fragmentLimit);
     }
 
     @Override
-    public int doWork()
+    public Caller caller()
+    {
+        return null;
+    }
+
+    @Override
+    public boolean hasImage(final int image)
+    {
+        return station.hasImage(image);
+    }
+
+    /** Lost images are reported as they are read. */
+    @Override
+    public int doWork(final Receiver remote, final Receiver local)
     {
         return 0;
     }
@@ -92,5 +119,23 @@ final class SimGateway implements GatewayPort
     public void close()
     {
         network.end(station);
+    }
+
+    private static final class Fragments implements Station.Reader
+    {
+        private Receiver receiver;
+
+        @Override
+        public boolean onFragment(final int image, final Pipe.Fragment fragment)
+        {
+            return receiver.onFragment(
+                image, fragment.flags(), fragment.messageLength(), fragment.bytes(), 0, fragment.bytes().capacity());
+        }
+
+        @Override
+        public void onImageLost(final int image)
+        {
+            receiver.onImageLost(image);
+        }
     }
 }

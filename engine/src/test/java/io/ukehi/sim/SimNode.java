@@ -16,6 +16,7 @@ import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
@@ -140,13 +141,16 @@ final class SimNode implements RaftInvariants.Replica
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
         gateway = new SimGateway(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
-        final StateMachine program = world.programs().start(id, random);
+        final StateMachine started = world.programs().start(id, random);
+        final StateMachine program = world.hasLongReplies() ? new LongReplies(started, this) : started;
+        final SessionLimits sessionLimits = settings.sessionLimits(world.hasLongReplies() ?
+            random.between(LongReplies.MAX_LENGTH, 4 * LongReplies.MAX_LENGTH) : Long.MAX_VALUE);
         final boolean hasFewTimers = settings.hasFewTimers && world.dialect().isKeyValue();
         replica = new Replica(
             config, log, hardState, doubt, sender, hasFewTimers ? new CheckedTimerLimit(program, this) : program,
             new ReplicaLimits(
-                settings.applyLimit, settings.pendingLimit, SimApplication.MAX_LENGTH, settings.maxTokenSequence,
-                settings.sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
+                settings.applyLimit, settings.pendingLimit, world.maxReplyLength(), settings.maxTokenSequence,
+                sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
                 hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT),
             listener);
         listener.wire(replica);

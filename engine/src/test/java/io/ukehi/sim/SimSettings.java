@@ -88,6 +88,8 @@ final class SimSettings
     final boolean hasShortLimits;
     /** Whether each start of a node has room for another small number of timers. */
     final boolean hasFewTimers;
+    /** Whether users ask for {@link LongReplies}, and each start of a node has room for another few of them. */
+    final boolean hasLongReplies;
     final int readers;
     final boolean isReadLease;
     /** Readers that know no other way than by lease: the first ones. */
@@ -164,8 +166,7 @@ final class SimSettings
         isReadLease = random.nextBoolean();
         leaseReaders = isReadLease ? random.nextInt(readers + 1) : 0;
         readTimeoutNs = random.nextBoolean() ? requestTimeoutNs : shortReadTimeoutNs(random);
-        // Twice the drift is what two clocks may differ by; a little more than that must do.
-        readLeaseMarginNs = electionMinNs * driftPerMillion * 9 / 4_000_000 + MS;
+        readLeaseMarginNs = readLeaseMarginNs();
         corruptionPolicy = corruptionPolicy(random);
         finale = isChanging ? null : finale(random);
         // What is lost of a log below a snapshot is not told apart by the observers of damage yet.
@@ -173,8 +174,7 @@ final class SimSettings
         isMuch = isLogShort() && random.nextInt(3) > 0;
         maxValueLength = maxValueLength(random);
         hoarders = random.nextBoolean() ? 0 : random.nextInt(1 << MAX_SIZE + 1);
-        // Only whole segments are given up below a snapshot.
-        segmentLength = 4096 * random.between(2, isMuch ? 2 : null != snapshots || random.nextBoolean() ? 3 : 8);
+        segmentLength = segmentLength(random);
         snapshotRetention = random.between(1, 3);
         snapshotBytesPerSecond = random.between(20_000, 10_000_000);
         clients = random.between(isMuch ? 8 : 1, 16);
@@ -188,6 +188,25 @@ final class SimSettings
         isOnRequest = isMuch && size > 2 && random.nextBoolean();
         hasShortLimits = 0 == random.nextInt(8);
         hasFewTimers = 0 == random.nextInt(4);
+        hasLongReplies = 0 == random.nextInt(3) && hasTimeForLongReplies();
+    }
+
+    /** Twice the drift is what two clocks may differ by; a little more than that must do. */
+    private long readLeaseMarginNs()
+    {
+        return electionMinNs * driftPerMillion * 9 / 4_000_000 + MS;
+    }
+
+    /** Only whole segments are given up below a snapshot. */
+    private int segmentLength(final SimRandom random)
+    {
+        return 4096 * random.between(2, isMuch ? 2 : null != snapshots || random.nextBoolean() ? 3 : 8);
+    }
+
+    /** Snapshots have the kept replies. */
+    private boolean hasTimeForLongReplies()
+    {
+        return null == snapshots || snapshotBytesPerSecond > 1_000_000;
     }
 
     /** The constant delay between two nodes, which differs from pair to pair. */
@@ -203,6 +222,15 @@ final class SimSettings
             random.between(2_000 * MS, 4_000 * MS), random.between(1, 8),
             random.between(1, 1 + random.nextInt(1_000)), random.between(1, 1 + random.nextInt(1_000)),
             random.nextBoolean() ? Pushes.LIMIT_DEFAULT : random.nextInt(3_000), Long.MAX_VALUE);
+    }
+
+    /** Of a node that has so many bytes for kept replies. */
+    SessionLimits sessionLimits(final long keptRepliesBytes)
+    {
+        return new SessionLimits(
+            sessionLimits.sessionLimit(), sessionLimits.timeoutNs(), sessionLimits.replyLimit(),
+            sessionLimits.replyBytesLimit(), sessionLimits.inflightBytes(), sessionLimits.pushRetention(),
+            keptRepliesBytes);
     }
 
     private static CorruptionPolicy corruptionPolicy(final SimRandom random)

@@ -3,7 +3,6 @@ package io.ukehi.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.agrona.DirectBuffer;
 
 /** One process at one address of the {@link ClientNetwork}: a client, or the port at which a member takes clients. */
 final class Station
@@ -11,12 +10,10 @@ final class Station
     /** Gets what has arrived. */
     interface Reader
     {
-        /** Returns false to get the message again later. */
-        boolean onMessage(int image, DirectBuffer buffer, int length);
+        /** Returns false to get the fragment again later. */
+        boolean onFragment(int image, Pipe.Fragment fragment);
 
-        default void onImageLost(final int image)
-        {
-        }
+        void onImageLost(int image);
     }
 
     static final long NEVER = Long.MAX_VALUE;
@@ -32,6 +29,8 @@ final class Station
     final List<Pipe> outgoing = new ArrayList<>();
     /** Whether its machine no longer has this address. */
     boolean isMoved;
+    /** Of a member; null for a client. */
+    CountedMemory memory;
     private int turn;
 
     Station(final String channel, final ClientHost host, final int nodeId, final LongConsumer waker)
@@ -40,6 +39,17 @@ final class Station
         this.host = host;
         this.nodeId = nodeId;
         this.waker = waker;
+    }
+
+    /** Whether its media driver takes a new stream. */
+    boolean admits(final Pipe pipe)
+    {
+        return null == memory || memory.admits(pipe);
+    }
+
+    boolean hasImage(final int image)
+    {
+        return incoming.stream().anyMatch(pipe -> image == pipe.image());
     }
 
     /** Reads from all senders in turn, and asks to be woken for the next message. Returns how many it has read. */

@@ -348,6 +348,16 @@ public final class World
         return settings;
     }
 
+    boolean hasLongReplies()
+    {
+        return settings.hasLongReplies && dialect.isKeyValue();
+    }
+
+    int maxReplyLength()
+    {
+        return hasLongReplies() ? LongReplies.MAX_LENGTH : SimApplication.MAX_LENGTH;
+    }
+
     Dialect dialect()
     {
         return dialect;

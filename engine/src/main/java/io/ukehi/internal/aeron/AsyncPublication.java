@@ -1,10 +1,20 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.Aeron;
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
+import io.aeron.driver.Configuration;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.Header;
 import io.aeron.status.ChannelEndpointStatus;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
 import org.agrona.DirectBuffer;
+import org.agrona.SystemUtil;
 
 /**
  * A publication that is opened without waiting: the driver needs many cycles for it, and may refuse. Once it is lost it
@@ -14,11 +24,16 @@ public final class AsyncPublication implements Outlet
 {
     /** The first retry uses the next term buffer. A second one is needed only in theory. */
     private static final int MAX_ATTEMPTS = 3;
+    private static final int MTUS_PER_TERM = 8;
+
+    private static final int TERM_WINDOW_LENGTH = Configuration.publicationTermWindowLength();
 
     private final Aeron aeron;
     private final String channel;
     private final int streamId;
-    private final long registrationId;
+    private final BufferClaim claim = new BufferClaim();
+    private long registrationId;
+    private boolean isMtuLowered;
     private ExclusivePublication publication;
     private RuntimeException refusal;
     private boolean isLost;
@@ -29,7 +44,42 @@ public final class AsyncPublication implements Outlet
         this.aeron = aeron;
         this.channel = channel;
         this.streamId = streamId;
-        this.registrationId = aeron.asyncAddExclusivePublication(channel, streamId);
+        final int ownMtu =
+            channel.startsWith(CommonContext.IPC_CHANNEL) ? Configuration.ipcMtuLength() : Configuration.mtuLength();
+        isMtuLowered = ownMtu > TermLengths.SHORT / MTUS_PER_TERM && ownMtu > longestMtu();
+        open();
+    }
+
+    private void open()
+    {
+        final ChannelUri uri = isMtuLowered ? ChannelUri.parse(channel) : null;
+        if (null != uri)
+        {
+            uri.put(CommonContext.MTU_LENGTH_PARAM_NAME, Long.toString(longestMtu()));
+        }
+        registrationId = aeron.asyncAddExclusivePublication(null == uri ? channel : uri.toString(), streamId);
+    }
+
+    /** Aeron refuses terms that hold fewer than eight datagrams, as short ones do on a network with jumbo frames. */
+    private long longestMtu()
+    {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        final String termLength = uri.get(CommonContext.TERM_LENGTH_PARAM_NAME);
+        return null == termLength || uri.containsKey(CommonContext.MTU_LENGTH_PARAM_NAME) ?
+            Long.MAX_VALUE : SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME, termLength) / MTUS_PER_TERM;
+    }
+
+    /** Only the refusal of an external driver tells that its MTU is too long. Returns whether it asks again. */
+    private boolean retries(final RuntimeException reason)
+    {
+        if (isMtuLowered || !String.valueOf(reason.getMessage()).contains("MTU greater than") ||
+            Long.MAX_VALUE == longestMtu())
+        {
+            return false;
+        }
+        isMtuLowered = true;
+        open();
+        return true;
     }
 
     @Override
@@ -55,6 +105,10 @@ public final class AsyncPublication implements Outlet
             }
             catch (final RuntimeException ex)
             {
+                if (retries(ex))
+                {
+                    return false;
+                }
                 refusal = ex;
                 isLost = true;
             }
@@ -110,6 +164,26 @@ public final class AsyncPublication implements Outlet
     }
 
     @Override
+    public int termLength()
+    {
+        return isReady() ? publication.termBufferLength() : 0;
+    }
+
+    @Override
+    public int image()
+    {
+        return null == publication ? 0 : publication.sessionId();
+    }
+
+    /** Over IPC the receiver shares the stream's memory, so there is nothing left to send. */
+    @Override
+    public boolean isDrained()
+    {
+        return !isConnected() || channel.startsWith(CommonContext.IPC_CHANNEL) ||
+            publication.availableWindow() >= Configuration.producerWindowLength(termLength(), TERM_WINDOW_LENGTH);
+    }
+
+    @Override
     public int offer(
         final DirectBuffer first,
         final int firstOffset,
@@ -129,8 +203,44 @@ public final class AsyncPublication implements Outlet
                 publication.offer(first, firstOffset, firstLength) :
                 publication.offer(first, firstOffset, firstLength, second, secondOffset, secondLength);
         }
+        return resultOf(result);
+    }
+
+    /** Sets the flags as Aeron does for its own fragments. The reserved value has the length of the message. */
+    @Override
+    public int offerPart(
+        final DirectBuffer buffer, final int offset, final int length, final int from, final int messageLength)
+    {
+        if (!isReady())
+        {
+            return isLost ? LOST : LATER;
+        }
+        long result = Publication.ADMIN_ACTION;
+        for (int i = 0; i < MAX_ATTEMPTS && Publication.ADMIN_ACTION == result; i++)
+        {
+            result = publication.tryClaim(length, claim);
+        }
+        if (result > 0)
+        {
+            final int flags = (0 == from ? MessageAssembler.FIRST : 0) |
+                (from + length == messageLength ? MessageAssembler.LAST : 0);
+            claim.putBytes(buffer, offset, length).flags((byte)flags).reservedValue(messageLength).commit();
+        }
+        return resultOf(result);
+    }
+
+    private int resultOf(final long result)
+    {
         isLost = Publication.CLOSED == result || Publication.MAX_POSITION_EXCEEDED == result;
         return result > 0 ? SENT : isLost ? LOST : LATER;
+    }
+
+    /** The length of the message that a first fragment begins, or more if its sender does not say. */
+    public static int messageLengthOf(final Header header)
+    {
+        final long said = header.reservedValue();
+        return said > 0 && said <= Integer.MAX_VALUE ?
+            (int)said : FrameDescriptor.computeMaxMessageLength(1 << header.positionBitsToShift());
     }
 
     /** Ends the publication at once. The driver sends no lost message again. */

@@ -33,6 +33,9 @@ public final class DriverSockets
     final Long2ObjectHashMap<StreamWindow> farStreams = new Long2ObjectHashMap<>();
     /** Null with security off. */
     DriverSecurity security;
+    /** Null unless the driver is a member's. */
+    ClientStreams clientStreams;
+
     private final Sleeper sleeper;
     private final Repetitions heartbeats = new Repetitions();
     private final Repetitions statusMessages = new Repetitions();
@@ -67,6 +70,13 @@ public final class DriverSockets
     DriverSockets securedBy(final DriverSecurity driverSecurity)
     {
         security = driverSecurity;
+        return this;
+    }
+
+    /** Before a member's driver is launched; null for no limit. Returns this. */
+    DriverSockets limitedBy(final ClientStreams streams)
+    {
+        clientStreams = streams;
         return this;
     }
 

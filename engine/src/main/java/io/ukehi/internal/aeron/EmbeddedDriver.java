@@ -137,6 +137,8 @@ final class EmbeddedDriver implements AutoCloseable
                 // Terms take no memory before they are used, unless Aeron's own property says otherwise.
                 .termBufferSparseFile(null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
                     Configuration.termBufferSparseFile())
+                // The member's budget keeps the shared memory from running out.
+                .lowStorageWarningThreshold(0)
                 .spiesSimulateConnection(false)
                 .warnIfDirectoryExists(false)
                 .errorHandler(errors);

@@ -25,6 +25,9 @@ public final class Envelope
     /** Length of the SBE header in bytes. */
     public static final int HEADER_LENGTH = 8;
 
+    /** No member answers a longer query. It assembles one of this length, however short commands must be. */
+    public static final int MAX_QUERY_LENGTH = 128 * 1024;
+
     /** Instead of the length of a block: there is no such message. */
     public static final int UNKNOWN = 0;
 
@@ -105,10 +108,12 @@ public final class Envelope
      */
     public DropReason check(final DirectBuffer buffer, final int offset, final int coveredLength)
     {
-        if (!seal.isSound(buffer, offset, coveredLength))
-        {
-            return DropReason.BAD_CHECKSUM;
-        }
+        return seal.isSound(buffer, offset, coveredLength) ? checkAddress(buffer, offset) : DropReason.BAD_CHECKSUM;
+    }
+
+    /** Checks only the cluster and the group of an opened message. Returns null or the fault. */
+    public DropReason checkAddress(final DirectBuffer buffer, final int offset)
+    {
         if (buffer.getLong(offset + CLUSTER_OFFSET, LITTLE_ENDIAN) != clusterId)
         {
             return DropReason.WRONG_CLUSTER;

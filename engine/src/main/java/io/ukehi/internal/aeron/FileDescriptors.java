@@ -3,6 +3,7 @@ package io.ukehi.internal.aeron;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.MachineLimits;
+import io.ukehi.internal.TcpLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,8 +61,10 @@ public final class FileDescriptors
     /** For this process, if it has the clients' sockets. */
     public static FileDescriptors of(final DriverSettings settings, final NanoClock clock)
     {
-        return new FileDescriptors(
-            settings.isExternal() ? UNKNOWN : MachineLimits.descriptors(), FileDescriptors::used, clock);
+        final long most = settings.isExternal() ? UNKNOWN : MachineLimits.descriptors();
+        // The TCP ports have a share of their own, whether they use it now or not.
+        final long ofTcp = Math.min(most / 4, TcpLimits.MACHINE.descriptors(true, true));
+        return new FileDescriptors(most, () -> used() + ofTcp, clock);
     }
 
     /**

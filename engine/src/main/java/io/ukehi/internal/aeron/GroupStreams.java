@@ -12,6 +12,9 @@ public final class GroupStreams
     /** Greatest number of groups in a member. */
     public static final int MAX_GROUPS = 64;
 
+    /** The stream on which group 0 listens to clients over UDP. */
+    public static final int CLIENTS = 100;
+
     private static final int STEP = 1000;
 
     /** The streams of nodes in group 0 are below this one. */

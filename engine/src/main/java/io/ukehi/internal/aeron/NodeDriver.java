@@ -57,6 +57,7 @@ public final class NodeDriver implements AutoCloseable
     private Consumer<Aeron> onConnected;
     private AutoCloseable links;
     private DriverSecurity security;
+    private ClientStreams clientStreams;
     private String directoryName;
     /** Null unless the driver is the node's own. */
     private EmbeddedDriver own;
@@ -107,6 +108,12 @@ public final class NodeDriver implements AutoCloseable
         security = driverSecurity;
     }
 
+    /** Before {@link #open}: limits the streams that the node's own driver accepts from clients. */
+    public void limitedBy(final ClientStreams streams)
+    {
+        clientStreams = streams;
+    }
+
     /**
      * Launches or finds the driver, and connects to it.
      *
@@ -130,6 +137,8 @@ public final class NodeDriver implements AutoCloseable
             aeron = Aeron.connect(context
                 .useConductorAgentInvoker(true)
                 .clientLock(NoOpLock.INSTANCE)
+                // Only the conductor's thread uses the streams, so their memory need not outlive them for seconds.
+                .resourceLingerDurationNs(0)
                 .errorHandler(this::onClientError)
                 // An exception of the consensus rules must stop the agent. Aeron would only log it.
                 .subscriberErrorHandler(LangUtil::rethrowUnchecked));
@@ -163,7 +172,7 @@ public final class NodeDriver implements AutoCloseable
         if (!settings.isExternal())
         {
             own = EmbeddedDriver.ofNode(settings, directoryName, lengthPerPeer,
-                new DriverSockets(sleeper).securedBy(security), threads, linkErrors, clock);
+                new DriverSockets(sleeper).securedBy(security).limitedBy(clientStreams), threads, linkErrors, clock);
             directoryName = own.directoryName();
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }

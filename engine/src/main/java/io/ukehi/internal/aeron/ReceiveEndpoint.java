@@ -8,14 +8,17 @@ import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.ukehi.internal.connection.StreamNeed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -33,6 +36,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private static final int SILENCE_SHIFT = 10;
     private static final long MAX_INTERVAL_NS = 20_000;
     private static final int MAX_DATAGRAMS = 64;
+    private static final int DATAGRAMS_PER_IMAGE = 4;
+
+    /** So many streams get as long a socket buffer as a far one. */
+    private static final int MANY_IMAGES = 32;
     /** A flood must not take much of a cycle. */
     private static final int MAX_DROPPED_READS = 8;
     private static final int INVALID_OFFSET_BITS = Integer.MIN_VALUE | FrameDescriptor.FRAME_ALIGNMENT - 1;
@@ -46,15 +53,17 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     private final SetupRequests setupRequests = new SetupRequests();
     private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
+    private final AtomicCounter mappedLength;
     private final UnsafeBuffer run = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
     /** A user who sets Aeron's delay for requests has a network that reorders datagrams. */
     private final boolean isAskingAtOnce = null == System.getProperty(Configuration.NAK_UNICAST_DELAY_PROP_NAME);
-    /** Length of the socket's buffer; 0 until a far stream needs it. */
+    /** Length of the socket's buffer; 0 until a far stream or many streams need it. */
     private int bufferLength;
     /** Whether one read may return several datagrams. */
     private boolean isJoining;
+    private int imageCount;
 
     ReceiveEndpoint(
         final UdpChannel channel,
@@ -69,6 +78,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         pace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
         bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
+        mappedLength = context.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
         sealed = null == sockets.security ? null : new SealedReceives(sockets.security, channel, clock.nanoTime());
     }
 
@@ -261,7 +271,9 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     {
         final ByteBuffer datagram = buffer.byteBuffer();
         long total = 0;
-        for (int i = 1; i < MAX_DATAGRAMS; i++)
+        // Each stream makes a cycle longer, and sends heartbeats.
+        final int limit = Math.max(MAX_DATAGRAMS, DATAGRAMS_PER_IMAGE * imageCount);
+        for (int i = 1; i < limit; i++)
         {
             final InetSocketAddress nextFrom = opened(datagram, super.receive(datagram));
             if (null == nextFrom)
@@ -330,11 +342,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
                     }
                 }
                 case HeaderFlyweight.HDR_TYPE_SETUP ->
-                {
-                    sockets.onSetup();
-                    setupRequests.onSetup(streamOf(header));
-                    super.onSetupMessage(new SetupFlyweight(run), run, runLength, from, transportIndex);
-                }
+                    onSetup(new SetupFlyweight(run), runLength, from, transportIndex);
                 case HeaderFlyweight.HDR_TYPE_RTTM ->
                 {
                     measurement.wrap(run, 0, runLength);
@@ -347,6 +355,68 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             }
         }
         return idleLength;
+    }
+
+    /** A SETUP that the member has no room for is dropped before Aeron allocates anything. Its sender repeats it. */
+    private void onSetup(
+        final SetupFlyweight setup, final int length, final InetSocketAddress from, final int transportIndex)
+    {
+        if (!isPossible(setup))
+        {
+            invalidPackets.increment();
+            return;
+        }
+        final ClientStreams gate =
+            GroupStreams.isWithin(setup.streamId(), GroupStreams.CLIENTS, 1) ? sockets.clientStreams : null;
+        final StreamNeed need = null == gate ? null : needOf(setup);
+        final int countBefore = imageCount;
+        if (null == gate ||
+            gate.admits(streamOf(header), from, setup.termLength(), need, imageCount, mappedLength.get(),
+            clock.nanoTime()))
+        {
+            sockets.onSetup();
+            setupRequests.onSetup(streamOf(header));
+            super.onSetupMessage(setup, run, length, from, transportIndex);
+        }
+        if (null != gate && imageCount > countBefore)
+        {
+            gate.onAccepted(streamOf(header), setup.termLength(), need);
+        }
+    }
+
+    /** No Aeron sends any other SETUP. The driver would reject it, and remember its session for ever. */
+    private static boolean isPossible(final SetupFlyweight setup)
+    {
+        final int termLength = setup.termLength();
+        final int mtuLength = setup.mtuLength();
+        return BitUtil.isPowerOfTwo(termLength) && termLength >= LogBufferDescriptor.TERM_MIN_LENGTH &&
+            mtuLength > DataHeaderFlyweight.HEADER_LENGTH && 0 == mtuLength % FrameDescriptor.FRAME_ALIGNMENT &&
+            mtuLength <= Math.min(Configuration.MAX_UDP_PAYLOAD_LENGTH, termLength / 2);
+    }
+
+    private StreamNeed needOf(final SetupFlyweight setup)
+    {
+        return ClientStreams.GROWTH_TERM_ID == setup.initialTermId() ? StreamNeed.GROWTH :
+            null == sealed ? StreamNeed.CLIENT : sealed.need();
+    }
+
+    /** Conductor's thread, which is the receiver's in a member's driver. */
+    @Override
+    public void incRefImages()
+    {
+        super.incRefImages();
+        imageCount++;
+        if (MANY_IMAGES == imageCount && 0 == bufferLength)
+        {
+            extendBuffer();
+        }
+    }
+
+    @Override
+    public void decRefImages()
+    {
+        super.decRefImages();
+        imageCount--;
     }
 
     /** A SETUP has its ids at the same place as data. */

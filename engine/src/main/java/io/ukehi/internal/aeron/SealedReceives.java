@@ -6,6 +6,8 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.ukehi.internal.connection.StreamNeed;
+import io.ukehi.statemachine.ClientIdentity;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.function.ToIntFunction;
@@ -14,6 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** The security of a {@link ReceiveEndpoint}. Only a member's client port takes clients. Driver's thread. */
 final class SealedReceives
 {
+    private static final int FIRST_STREAMS_OF_NAME = 4;
+
     private final Sealer sealer;
     private final boolean isMembersOnly;
     private final StreamOwners owners;
@@ -49,6 +53,18 @@ final class SealedReceives
         }
         sealer.drop(DropReason.NOT_ALLOWED);
         return false;
+    }
+
+    /** How much the sender of what was opened last needs a new stream. */
+    StreamNeed need()
+    {
+        final ClientIdentity identity = null == sealer.sender ? null : sealer.sender.identity();
+        if (null == identity)
+        {
+            return StreamNeed.CLIENT;
+        }
+        return identity.role().includes(ClientIdentity.Role.ADMIN) ? StreamNeed.OPERATOR :
+            owners.countOf(identity.name()) <= FIRST_STREAMS_OF_NAME ? StreamNeed.NEWCOMER : StreamNeed.CLIENT;
     }
 
     /**

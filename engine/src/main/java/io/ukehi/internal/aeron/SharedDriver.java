@@ -31,6 +31,7 @@ public final class SharedDriver implements AutoCloseable
 
     /** Null with security off. The owner of this driver closes it. */
     public final DriverSecurity security;
+    public final ClientStreams clientStreams;
     final DriverThreads threads = new DriverThreads(task -> new NodeThread(task, ""));
     private final NanoClock clock;
     private final Sleeper sleeper = new Sleeper();
@@ -66,18 +67,21 @@ public final class SharedDriver implements AutoCloseable
         final long lengthPerPeer,
         final boolean isWaiting,
         final DriverSecurity security,
+        final ClientStreams clientStreams,
         final ErrorLog errors,
         final NanoClock clock)
     {
         this.clock = clock;
         this.security = security;
+        this.clientStreams = clientStreams;
         final DriverSettings all = new DriverSettings(
             settings.memberId(), settings.peerCount(), settings.isJoining(), groupCount * settings.sessionLimit(),
             false, true, settings.directoryName(), settings.isDirectoryOwn(), settings.idleStrategy());
         this.errors = new LinkErrors(errors, clock);
         retryNs = clock.nanoTime();
         launcher = () -> EmbeddedDriver.ofNode(all, all.directoryName(), groupCount * lengthPerPeer,
-            new DriverSockets(isWaiting ? sleeper : null).securedBy(security).onStream(groupNews::onDatagram),
+            new DriverSockets(isWaiting ? sleeper : null).securedBy(security).limitedBy(clientStreams)
+                .onStream(groupNews::onDatagram),
             threads, this.errors, clock);
         try
         {

@@ -17,12 +17,12 @@ public final class SharedMemory
 
     private static final int PEERS_WHEN_JOINING = 2;
 
-    /** Enough for some clients with long commands. Most clients need less than 1 MiB. */
-    private static final long CLIENTS_LENGTH = 24 * MEBIBYTE;
+    /** For 128 clients, or for one of a released version, and for the streams of a member that restarts. */
+    public static final long CLIENTS_LENGTH = 96 * MEBIBYTE;
 
-    /** Number of Aeron's counters for a client's streams at the node. */
-    private static final int COUNTERS_PER_CLIENT = 16;
-    private static final int COUNTERS_PER_NODE = 2048;
+    /** Number of Aeron's counters for a client's streams at the node, with those that have just ended. */
+    private static final int COUNTERS_PER_CLIENT = 48;
+    private static final int COUNTERS_PER_NODE = 4096;
     private static final int COUNTER_LENGTH = 128;
 
     private SharedMemory()
@@ -42,18 +42,29 @@ public final class SharedMemory
             Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN, Configuration.COUNTERS_VALUES_BUFFER_LENGTH_DEFAULT));
     }
 
+    /** Length of the files of a node's own driver without any stream. */
+    public static long driverLength(final int sessionLimit)
+    {
+        final MediaDriver.Context driver = limit(new MediaDriver.Context(), sessionLimit);
+        // A counter's name and key take four times as much as its value.
+        return 5L * driver.counterValuesBufferLength() + driver.errorBufferLength() + driver.lossReportBufferLength() +
+            driver.conductorBufferLength() + driver.toClientsBufferLength();
+    }
+
     /**
-     * Greatest length of the files of a node's own driver.
+     * Greatest length of the streams to and from the other members.
      *
      * @param lengthPerPeer greatest length of the streams to and from a peer.
      */
+    public static long membersLength(final DriverSettings settings, final long lengthPerPeer)
+    {
+        return (settings.isJoining() ? PEERS_WHEN_JOINING : settings.peerCount()) * lengthPerPeer;
+    }
+
+    /** The shared memory that a node's own driver should have. */
     public static long neededLength(final DriverSettings settings, final long lengthPerPeer)
     {
-        final MediaDriver.Context driver = limit(new MediaDriver.Context(), settings.sessionLimit());
-        final int peers = settings.isJoining() ? PEERS_WHEN_JOINING : settings.peerCount();
-        // A counter's name and key take four times as much as its value.
-        return 5L * driver.counterValuesBufferLength() + driver.errorBufferLength() + driver.lossReportBufferLength() +
-            driver.conductorBufferLength() + driver.toClientsBufferLength() + CLIENTS_LENGTH + peers * lengthPerPeer;
+        return driverLength(settings.sessionLimit()) + membersLength(settings, lengthPerPeer) + CLIENTS_LENGTH;
     }
 
     /**
@@ -77,7 +88,7 @@ public final class SharedMemory
             errors.onError(new IllegalStateException("member " + settings.memberId() + " may come to need " +
                 neededLength / MEBIBYTE + " MiB for its media driver, and at " + name + " are " +
                 usableLength / MEBIBYTE + " MiB free. " + (takenName.startsWith(name) ?
-                "It ends when they are used up." :
+                "So it takes fewer clients, and ends if the streams of the members use up the rest." :
                 "So the driver's files are in " + takenName + ", which may be slower.") +
                 " Give a container more shared memory (--shm-size), or lower ukehi.max.command.length"));
         }

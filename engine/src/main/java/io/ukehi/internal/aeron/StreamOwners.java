@@ -47,6 +47,12 @@ final class StreamOwners
         return owners.get(DriverSockets.keyOf(sessionId, streamId));
     }
 
+    /** Number of streams that the processes with a name have had lately. */
+    int countOf(final String name)
+    {
+        return countsByName.getValue(name);
+    }
+
     /**
      * Whether a frame may pass.
      *

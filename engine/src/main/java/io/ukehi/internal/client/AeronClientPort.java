@@ -3,14 +3,18 @@ package io.ukehi.internal.client;
 import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.aeron.FragmentAssembler;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.ControlledFragmentHandler;
+import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.aeron.logbuffer.Header;
 import io.ukehi.internal.aeron.AsyncPublication;
+import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.NamedDirectory;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -19,10 +23,11 @@ import java.nio.channels.DatagramChannel;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
  * Reaches members through Aeron: one subscription, and a publication to each member. It opens the subscription again
@@ -31,8 +36,6 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  */
 public final class AeronClientPort implements ClientPort
 {
-    private static final int MAX_LOST_IMAGES = 64;
-
     /** Interval between checks of the driver while no node is heard. */
     private static final long DRIVER_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -45,12 +48,10 @@ public final class AeronClientPort implements ClientPort
     private final Receiver receiver;
     private final ResponseAddress responseAddress;
     private final int responseStreamId;
-    private final int termLength;
     private final int fragmentLimit;
-    // Aeron's thread adds to it. If it is full, only the memory of an unfinished message is lost.
-    private final ManyToOneConcurrentArrayQueue<Integer> lostImages =
-        new ManyToOneConcurrentArrayQueue<>(MAX_LOST_IMAGES);
-    private FragmentAssembler assembler;
+    /** Aeron's thread adds to it. */
+    private final ManyToOneConcurrentLinkedQueue<Integer> lostImages = new ManyToOneConcurrentLinkedQueue<>();
+    private final ControlledFragmentHandler fragments = this::onFragment;
     private Subscription subscription;
     /** Null until it is needed. */
     private Subscription v6Subscription;
@@ -65,7 +66,6 @@ public final class AeronClientPort implements ClientPort
     public AeronClientPort(final LinkSettings settings, final Receiver receiver)
     {
         this.receiver = receiver;
-        termLength = settings.termLength();
         fragmentLimit = settings.fragmentLimit();
         responseStreamId = settings.responseStreamId() > 0 ?
             settings.responseStreamId() : GroupStreams.drawForClient(ThreadLocalRandom.current());
@@ -136,9 +136,25 @@ public final class AeronClientPort implements ClientPort
         subscription = link.aeron().addSubscription(
             responseAddress.listenChannel(), responseStreamId, null, this::onImageLost);
         conductorInvoker = link.aeron().conductorAgentInvoker();
-        assembler = new FragmentAssembler(
-            (buffer, offset, length, header) -> receiver.onMessage(header.sessionId(), buffer, offset, length));
-        lostImages.clear();
+        while (!lostImages.isEmpty())
+        {
+            lostImages.poll();
+        }
+    }
+
+    private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
+    {
+        final int flags = header.flags() & MessageAssembler.WHOLE;
+        final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
+        return receiver.onFragment(header.sessionId(), flags, messageLength, buffer, offset, length) ?
+            Action.CONTINUE : Action.ABORT;
+    }
+
+    @Override
+    public boolean hasImage(final int image)
+    {
+        return null != subscription.imageBySessionId(image) ||
+            null != v6Subscription && null != v6Subscription.imageBySessionId(image);
     }
 
     /** Aeron's thread. */
@@ -148,7 +164,7 @@ public final class AeronClientPort implements ClientPort
     }
 
     @Override
-    public Outlet open(final ClientEndpoint member)
+    public Outlet open(final ClientEndpoint member, final int termLength, final boolean isGrowth)
     {
         final ChannelUri uri = ChannelUri.parse(member.channel());
         if (null == uri.get(CommonContext.TERM_LENGTH_PARAM_NAME))
@@ -158,6 +174,10 @@ public final class AeronClientPort implements ClientPort
         if (member.isIpc())
         {
             return new AsyncPublication(link.aeron(), uri.toString(), member.streamId());
+        }
+        if (isGrowth)
+        {
+            ClientStreams.markAsGrowth(uri);
         }
         final Route route = routeTo(member);
         route.beforeOpen(uri);
@@ -221,13 +241,13 @@ public final class AeronClientPort implements ClientPort
             return 0;
         }
         final int work = link.invokeDriver() + (null == conductorInvoker ? 0 : conductorInvoker.invoke());
-        final int fragments = subscription.poll(assembler, fragmentLimit) +
-            (null == v6Subscription ? 0 : v6Subscription.poll(assembler, fragmentLimit));
-        if (fragments > 0)
+        final int count = subscription.controlledPoll(fragments, fragmentLimit) +
+            (null == v6Subscription ? 0 : v6Subscription.controlledPoll(fragments, fragmentLimit));
+        if (count > 0)
         {
-            link.onRead(fragments);
+            link.onRead(count);
         }
-        return work + fragments;
+        return work + count;
     }
 
     @Override
@@ -246,7 +266,6 @@ public final class AeronClientPort implements ClientPort
         }
         for (Integer image = lostImages.poll(); null != image; image = lostImages.poll())
         {
-            assembler.freeSessionBuffer(image);
             receiver.onImageLost(image);
         }
     }

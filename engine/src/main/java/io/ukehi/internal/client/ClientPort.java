@@ -1,6 +1,8 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -20,8 +22,8 @@ public interface ClientPort extends AutoCloseable
     /** Gets what happens at a port. An image is one sender's connection, whose messages keep their order. */
     interface Receiver
     {
-        /** A whole message has come. Anybody may have sent it. */
-        void onMessage(int image, DirectBuffer buffer, int offset, int length);
+        /** As {@link MessageAssembler#onFragment}. Anybody may have sent it. */
+        boolean onFragment(int image, int flags, int messageLength, DirectBuffer buffer, int offset, int length);
 
         void onImageLost(int image);
 
@@ -33,11 +35,20 @@ public interface ClientPort extends AutoCloseable
     }
 
     /**
-     * Starts to open a connection to a member.
+     * Starts to open a stream to a member.
      *
+     * @param isGrowth whether it replaces a shorter one that works.
      * @throws RuntimeException if that is not possible now.
      */
-    Outlet open(ClientEndpoint member);
+    Outlet open(ClientEndpoint member, int termLength, boolean isGrowth);
+
+    /** The lengths that streams may have. */
+    default TermLengths termLengths()
+    {
+        return TermLengths.DEFAULT;
+    }
+
+    boolean hasImage(int image);
 
     /** The channel on which a member that was reached can answer now; null while that is unknown. Allocates. */
     String responseChannel(ClientEndpoint member);
@@ -47,7 +58,7 @@ public interface ClientPort extends AutoCloseable
     /** A random number greater than 0. */
     long draw();
 
-    /** Passes messages to the receiver. Returns work done. */
+    /** Passes fragments to the receiver. Returns work done. */
     int poll();
 
     /**

@@ -1,5 +1,7 @@
 package io.ukehi.internal.client;
 
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.MessageAssembler;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -13,6 +15,9 @@ public final class ClientTransport implements AutoCloseable
     /** Interval between checks of this machine's address while no member is heard. */
     private static final long ADDRESS_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Aeron's longest message, in which every reply fits. */
+    private static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
+
     public final ClientPort port;
     public final Members members;
     /** Clients begin with different members, so that they do not flood one of them. */
@@ -20,6 +25,8 @@ public final class ClientTransport implements AutoCloseable
     public final RequestPublisher requests;
     private final ResponseHandler handler;
     private final ResponseAdapter adapter;
+    private final MessageAssembler assembler;
+    private final Member.Streams streams;
     private long addressCheckedNs;
     private boolean isLost;
 
@@ -37,7 +44,12 @@ public final class ClientTransport implements AutoCloseable
         members = new Members(ctx.members(), ctx.streamGroup(), nowNs);
         requests = new RequestPublisher(this, clusterId, groupId);
         adapter = new ResponseAdapter(clusterId, groupId, 0, dropped, handler);
-        port = ctx.ports().open(ctx, new PortEvents());
+        final PortEvents events = new PortEvents();
+        // A client trusts its members, and the longest message bounds what it needs for each of them.
+        final BufferPool pool = new BufferPool(Long.MAX_VALUE);
+        assembler = new MessageAssembler(events, events::hasImage, pool, MAX_MESSAGE_LENGTH, Long.MAX_VALUE);
+        port = ctx.ports().open(ctx, events);
+        streams = new Member.Streams(port, pool, ctx.termLength());
         firstMember = members.all()[(int)(port.draw() % members.count())];
         drawClientId();
     }
@@ -58,6 +70,7 @@ public final class ClientTransport implements AutoCloseable
     public int doWork(final boolean isSilent, final long nowNs)
     {
         port.doWork(isSilent, nowNs);
+        assembler.doWork(nowNs);
         if (isLost)
         {
             return 0;
@@ -73,7 +86,7 @@ public final class ClientTransport implements AutoCloseable
         int work = 0;
         for (final Member member : members.all())
         {
-            work += member.doWork(port, nowNs);
+            work += member.doWork(streams, nowNs);
         }
         if (work > 0)
         {
@@ -126,18 +139,43 @@ public final class ClientTransport implements AutoCloseable
         port.close();
     }
 
-    private final class PortEvents implements ClientPort.Receiver
+    private final class PortEvents implements ClientPort.Receiver, MessageAssembler.Receiver
     {
         @Override
-        public void onMessage(final int image, final DirectBuffer buffer, final int offset, final int length)
+        public boolean onFragment(
+            final int image,
+            final int flags,
+            final int messageLength,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length)
         {
-            adapter.onMessage(image, buffer, offset, length);
+            return assembler.onFragment(image, flags, messageLength, buffer, offset, length);
+        }
+
+        @Override
+        public boolean onMessage(
+            final int connection, final DirectBuffer buffer, final int offset, final int length, final boolean isAgain)
+        {
+            adapter.onMessage(connection, buffer, offset, length);
+            return true;
+        }
+
+        @Override
+        public void onUnfinished(final int connection, final DirectBuffer head)
+        {
+            handler.onHeard(connection);
+        }
+
+        private boolean hasImage(final int image)
+        {
+            return port.hasImage(image);
         }
 
         @Override
         public void onImageLost(final int image)
         {
-            handler.onClose(image);
+            assembler.onImageLost(image, handler::onClose);
         }
 
         @Override
@@ -151,6 +189,7 @@ public final class ClientTransport implements AutoCloseable
         public void onPortRenewed(final long nowNs)
         {
             isLost = false;
+            assembler.clear();
             handler.onNewDriver();
             reopen(nowNs);
         }

@@ -14,6 +14,7 @@ package io.ukehi.internal.client;
 public final class LeaderWatch
 {
     private static final int MAX_PATIENCE = 3;
+    private static final long SIGN_OF_LIFE_NS = 1_000_000_000L;
 
     private final long intervalNs;
     private final long timeoutNs;
@@ -22,6 +23,8 @@ public final class LeaderWatch
     private boolean isAsking;
     private long askedSinceNs;
     private long quietSinceNs;
+    private boolean hasSigned;
+    private long signedNs;
 
     public LeaderWatch(final long intervalNs, final long timeoutNs)
     {
@@ -54,7 +57,7 @@ public final class LeaderWatch
         hasHeard = true;
     }
 
-    /** Whether the leader should be asked now; true once per interval of silence. */
+    /** Whether the leader should be asked now; true once per interval of silence, and once a second without. */
     public boolean isDue(final long nowNs)
     {
         if (hasHeard)
@@ -64,19 +67,29 @@ public final class LeaderWatch
                 patience = Math.max(patience - 1, 0);
             }
             onConnected(nowNs);
-            return false;
+            return isSignOfLifeDue(nowNs);
         }
         if (nowNs - quietSinceNs < intervalNs)
         {
             return false;
         }
         quietSinceNs = nowNs;
+        signedNs = nowNs;
         if (!isAsking)
         {
             isAsking = true;
             askedSinceNs = nowNs;
         }
         return true;
+    }
+
+    /** A client that works slowly through many answers hears the leader all the time, but the leader hears nothing. */
+    private boolean isSignOfLifeDue(final long nowNs)
+    {
+        final boolean isDue = hasSigned && nowNs - signedNs >= Math.max(SIGN_OF_LIFE_NS, intervalNs);
+        signedNs = isDue || !hasSigned ? nowNs : signedNs;
+        hasSigned = true;
+        return isDue;
     }
 
     /** Whether the leader has not answered within the timeout. Call this after {@link #isDue}. */

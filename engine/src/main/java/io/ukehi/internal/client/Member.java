@@ -1,8 +1,13 @@
 package io.ukehi.internal.client;
 
 import io.aeron.Publication;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.GrowingOutlet;
+import io.ukehi.internal.connection.MessageSender;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -10,11 +15,23 @@ import org.agrona.DirectBuffer;
 /**
  * A member as a client knows it: the publication to it, and what it has answered. The publication is opened without
  * waiting, again after a while if the driver refuses it (a host name may resolve later), and again when it was closed.
- * Owned by the thread that uses the client.
+ * <p>
+ * The publication begins with short terms, grows under load, and carries long messages in parts. A member of a version
+ * that takes no parts gets another publication, whose terms hold eight longest messages. Owned by the thread that uses
+ * the client.
  */
 public final class Member implements AutoCloseable
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * What all members of a client need to open a publication.
+     *
+     * @param termLength of the client's settings.
+     */
+    record Streams(ClientPort port, BufferPool pool, int termLength)
+    {
+    }
 
     public final int id;
     /** Its place among the {@link Members}, from 0. */
@@ -64,6 +81,15 @@ public final class Member implements AutoCloseable
 
     /** Null until the next attempt. */
     private Outlet publication;
+    /** Replaces it as soon as it is connected, because the member needs the other kind; null if there is none. */
+    private Outlet successor;
+    private MessageSender sender;
+    /** Whether the member has said that it takes parts. */
+    private boolean takesParts;
+    private boolean needsLongTerms;
+    private boolean wasConnected;
+    private int longestMessage;
+    private int leastTermLength;
     private long retryAtNs;
     private String refusal;
 
@@ -93,12 +119,30 @@ public final class Member implements AutoCloseable
         reopen(nowNs);
     }
 
-    /** Continues to open the publication. */
-    int doWork(final ClientPort port, final long nowNs)
+    /** The member has answered a Connect, and said whether it takes messages in parts. */
+    public void onTakesParts(final boolean isSo)
+    {
+        takesParts = isSo;
+        if (needsLongTerms == isSo)
+        {
+            CloseHelper.quietClose(successor);
+            successor = null;
+        }
+        needsLongTerms = !isSo;
+    }
+
+    /** Whether the member has said that it takes messages in parts, and Confirm. */
+    public boolean takesParts()
+    {
+        return takesParts;
+    }
+
+    /** Continues to open the publication, or to send a long message. */
+    int doWork(final Streams streams, final long nowNs)
     {
         if (null == publication)
         {
-            return nowNs - retryAtNs < 0 ? 0 : open(port, nowNs);
+            return nowNs - retryAtNs < 0 ? 0 : open(streams, nowNs);
         }
         if (!publication.isReady() && publication.isLost())
         {
@@ -107,22 +151,97 @@ public final class Member implements AutoCloseable
                 onRefused(publication.refusal(), nowNs);
             }
             close();
+            return 0;
+        }
+        if (publication.isReady() && publication.termLength() > leastTermLength && hasGone())
+        {
+            // It may come back without room for long terms, and may then take parts.
+            needsLongTerms = false;
+            close();
+            return 0;
+        }
+        final GrowingOutlet growing = publication instanceof final GrowingOutlet it ? it : null;
+        final int workCount = needsLongTerms == (null != growing) ? replace(streams, nowNs) : 0;
+        return workCount + sender.flush() + (takesParts && growing == publication ? growing.doWork(nowNs) : 0);
+    }
+
+    private boolean hasGone()
+    {
+        wasConnected |= publication.isConnected();
+        return wasConnected && !publication.isConnected();
+    }
+
+    /** The new publication may overtake the last messages of the old one. A session sends such commands again. */
+    private int replace(final Streams streams, final long nowNs)
+    {
+        if (null == successor)
+        {
+            successor = nowNs - retryAtNs < 0 ? null : openOutlet(streams, nowNs);
+            return null == successor ? 0 : 1;
+        }
+        if (!successor.isReady() && successor.isLost())
+        {
+            successor = null;
+            retryAtNs = nowNs + RETRY_NS;
+        }
+        else if (successor.isConnected())
+        {
+            final Outlet next = successor;
+            successor = null;
+            close();
+            use(next, streams);
+            return 1;
         }
         return 0;
     }
 
-    private int open(final ClientPort port, final long nowNs)
+    private int open(final Streams streams, final long nowNs)
     {
+        final Outlet outlet = openOutlet(streams, nowNs);
+        if (null != outlet)
+        {
+            use(outlet, streams);
+        }
+        return null == outlet ? 0 : 1;
+    }
+
+    private void use(final Outlet outlet, final Streams streams)
+    {
+        publication = outlet;
+        sender = new MessageSender(outlet, streams.pool, () -> {});
+        longestMessage = FrameDescriptor.computeMaxMessageLength(streams.termLength);
+        leastTermLength = streams.port.termLengths().least();
+        wasConnected = false;
+    }
+
+    /** Returns null if it cannot be opened now. */
+    private Outlet openOutlet(final Streams streams, final long nowNs)
+    {
+        final ClientPort port = streams.port;
+        final TermLengths lengths = port.termLengths().upTo(streams.termLength);
         try
         {
-            publication = port.open(endpoint);
-            return 1;
+            return needsLongTerms ? port.open(endpoint, streams.termLength, false) : new GrowingOutlet(
+                port.open(endpoint, lengths.least(), false), length -> openNext(port, length, lengths), lengths, nowNs);
         }
         catch (final RuntimeException ex)
         {
             // Aeron is about to end, because the driver has ended. The owner notices it.
             onRefused(ex, nowNs);
-            return 0;
+            return null;
+        }
+    }
+
+    private Outlet openNext(final ClientPort port, final int termLength, final TermLengths lengths)
+    {
+        try
+        {
+            return port.open(endpoint, termLength, termLength > lengths.least());
+        }
+        catch (final RuntimeException ignore)
+        {
+            // The present stream goes on until the owner notices that the driver has ended.
+            return null;
         }
     }
 
@@ -153,13 +272,41 @@ public final class Member implements AutoCloseable
     /** Longest message in bytes; 0 without a publication. */
     public int maxMessageLength()
     {
-        return null == publication ? 0 : publication.maxMessageLength();
+        if (null == publication || !publication.isReady())
+        {
+            return 0;
+        }
+        // A channel may name a term length of its own.
+        final boolean isFinal = !takesParts && publication.termLength() != leastTermLength;
+        return isFinal ? publication.maxMessageLength() : Math.max(longestMessage, publication.maxMessageLength());
     }
 
     /** Longest message in bytes that goes in one piece; 0 without a publication. */
     public int maxPayloadLength()
     {
         return null == publication ? 0 : publication.maxPayloadLength();
+    }
+
+    /** Whether a long message is still on its way into the publication. */
+    public boolean isSending()
+    {
+        return null != sender && !sender.isIdle();
+    }
+
+    /** Goes on with such a message. Returns whether all of it is sent. */
+    boolean sendMore()
+    {
+        sender.flush();
+        return sender.isIdle();
+    }
+
+    /** Gives up such a message. */
+    void stopSending()
+    {
+        if (null != sender)
+        {
+            sender.drop();
+        }
     }
 
     /**
@@ -174,7 +321,11 @@ public final class Member implements AutoCloseable
         {
             return Publication.NOT_CONNECTED;
         }
-        final int result = publication.offer(head, 0, headLength, rest, offset, length);
+        if (needsLongTerms && headLength + length > publication.maxMessageLength())
+        {
+            return Publication.BACK_PRESSURED;
+        }
+        final int result = sender.offer(head, headLength, rest, offset, length, false);
         if (Outlet.LOST == result)
         {
             close();
@@ -186,7 +337,10 @@ public final class Member implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietClose(publication);
+        stopSending();
+        CloseHelper.quietCloseAll(publication, successor);
         publication = null;
+        successor = null;
+        sender = null;
     }
 }

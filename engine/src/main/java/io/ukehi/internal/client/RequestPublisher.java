@@ -1,10 +1,12 @@
 package io.ukehi.internal.client;
 
+import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminRequestEncoder;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
+import io.ukehi.codecs.client.ConfirmEncoder;
 import io.ukehi.codecs.client.ConnectEncoder;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.KeepAliveEncoder;
@@ -48,6 +50,7 @@ public final class RequestPublisher
     private final ConnectEncoder connect = new ConnectEncoder();
     private final StatusRequestEncoder statusRequest = new StatusRequestEncoder();
     private final OpenSessionEncoder openSession = new OpenSessionEncoder();
+    private final ConfirmEncoder confirm = new ConfirmEncoder();
     private final CloseEncoder close = new CloseEncoder();
     private final MessageSeal seal = new MessageSeal();
     private long lastStatusId;
@@ -68,6 +71,10 @@ public final class RequestPublisher
     /** @param records of {@link CommandWindow}, which are the second part of the message. */
     public long commands(final Member to, final DirectBuffer records, final int offset, final int length)
     {
+        if (!goOn(to))
+        {
+            return heldUp(to);
+        }
         command.wrapAndApplyHeader(buffer, 0, header);
         seal.seal(buffer, 0, COMMANDS_OFFSET, records, offset, length);
         return ring(to.offer(buffer, COMMANDS_OFFSET, records, offset, length));
@@ -83,6 +90,10 @@ public final class RequestPublisher
         final int offset,
         final int length)
     {
+        if (!goOn(to))
+        {
+            return heldUp(to);
+        }
         query.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .maxLagNs(maxLagNs)
@@ -146,6 +157,7 @@ public final class RequestPublisher
             .correlationId(Members.correlationId(to, number))
             .responseStreamId(transport.port.responseStreamId())
             .endpointCount(endpointCount)
+            .takesParts((short)1)
             .responseChannel(channel);
         return send(to, connect.limit()) > 0;
     }
@@ -180,8 +192,16 @@ public final class RequestPublisher
         return send(to, keepAlive.wrapAndApplyHeader(buffer, 0, header).limit()) > 0;
     }
 
+    /** Only for a member that {@link Member#takesParts()}. */
+    public boolean confirm(final Member to, final long sessionId, final long firstUnanswered)
+    {
+        confirm.wrapAndApplyHeader(buffer, 0, header).sessionId(sessionId).firstUnanswered(firstUnanswered);
+        return send(to, confirm.limit()) > 0;
+    }
+
     public void close(final Member to)
     {
+        to.stopSending();
         send(to, close.wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
@@ -191,12 +211,33 @@ public final class RequestPublisher
         return ring(to.offer(buffer, length, buffer, 0, 0));
     }
 
-    /** Wakes the media driver if a message was written. */
+    /** Without an early return each attempt would compute the checksum of a long message. */
+    private static long heldUp(final Member to)
+    {
+        return to.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
+    }
+
+    /** Sends more of a long message, if there is one. Returns whether all of it is sent. */
+    public boolean goOn(final Member to)
+    {
+        if (to.isSending())
+        {
+            ring(to.sendMore() ? 1 : Publication.BACK_PRESSURED);
+        }
+        return !to.isSending();
+    }
+
+    /** Wakes the media driver, since a part may have been written even if the stream is full now. */
     private long ring(final long result)
     {
-        if (result > 0)
+        if (Publication.NOT_CONNECTED != result)
         {
             transport.port.onWork();
+        }
+        if (Publication.BACK_PRESSURED == result)
+        {
+            // Short terms fill quickly, and a caller that only offers again must get on.
+            transport.port.send();
         }
         return result;
     }

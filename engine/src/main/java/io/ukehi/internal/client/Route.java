@@ -2,7 +2,7 @@ package io.ukehi.internal.client;
 
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.Outlet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
@@ -10,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
@@ -46,7 +48,8 @@ final class Route
      */
     private int decisiveCount;
     private boolean hasMoved;
-    private Outlet outlet;
+    /** Those that may still be open: a stream that grows has two for a while. */
+    private final List<Outlet> outlets = new ArrayList<>();
 
     Route(final ClientEndpoint member, final Names names)
     {
@@ -103,7 +106,7 @@ final class Route
         }
     }
 
-    /** This machine's present address on the way; null if there is none. Closes the outlet if it has changed. */
+    /** This machine's present address on the way; null if there is none. Closes the outlets if it has changed. */
     InetAddress check()
     {
         final InetAddress to = remote;
@@ -113,8 +116,8 @@ final class Route
             if (null != local && !local.equals(present))
             {
                 hasMoved = true;
-                CloseHelper.quietClose(outlet);
-                outlet = null;
+                CloseHelper.quietCloseAll(outlets);
+                outlets.clear();
             }
             local = present;
         }
@@ -144,7 +147,7 @@ final class Route
     /** Prepares the channel of the next publication to the member. */
     void beforeOpen(final ChannelUri channel)
     {
-        if (null == remote || null != outlet)
+        if (null == remote || !outlets.isEmpty())
         {
             refresh();
         }
@@ -173,7 +176,8 @@ final class Route
 
     void onOpen(final Outlet opened)
     {
-        outlet = opened;
+        outlets.removeIf(Outlet::isLost);
+        outlets.add(opened);
     }
 
     /** Asks the kernel which address it would send from. Sends nothing. */

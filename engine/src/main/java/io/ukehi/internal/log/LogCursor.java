@@ -33,6 +33,8 @@ public final class LogCursor implements EntryCursor
 
     /** The cursor's own buffer, for entries that are not in memory as frames; null before the first of them is read. */
     private UnsafeBuffer room;
+    /** The cursor whose buffer this one uses. */
+    private LogCursor roomOwner = this;
 
     // Where the next read begins, if it continues this run and the log still has the same generation.
     private LogSegment segment;
@@ -59,9 +61,19 @@ public final class LogCursor implements EntryCursor
         types = newTypes;
     }
 
+    @Override
+    public void shareBufferOf(final EntryCursor other)
+    {
+        roomOwner = (LogCursor)other;
+    }
+
     /** The cursor's own buffer, of at least this length. It keeps its content. */
     UnsafeBuffer room(final int bytes)
     {
+        if (this != roomOwner)
+        {
+            return roomOwner.room(bytes);
+        }
         if (null == room || room.capacity() < bytes)
         {
             final UnsafeBuffer larger = new UnsafeBuffer(

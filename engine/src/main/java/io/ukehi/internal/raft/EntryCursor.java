@@ -59,4 +59,14 @@ public interface EntryCursor
 
     /** Length of the current entry's payload in bytes, 0 or more. */
     int payloadLength();
+
+    /**
+     * From now on this cursor needs no memory of its own for entries that are read from files. A read with either
+     * cursor makes the run of the other invalid.
+     *
+     * @param other of the same log.
+     */
+    default void shareBufferOf(final EntryCursor other)
+    {
+    }
 }

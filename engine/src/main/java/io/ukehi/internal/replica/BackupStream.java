@@ -3,7 +3,10 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.snapshot.SnapshotException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 
 /**
  * The state machine's records of the newest snapshot, from the first one on, for subscribers whose commands are no
@@ -19,11 +22,17 @@ import org.agrona.DirectBuffer;
 public final class BackupStream implements StreamSource
 {
     /** Most subscriptions at a time, because each has files open and holds data in memory. */
-    static final int LIMIT = 4;
+    public static final int LIMIT = 4;
+
+    /** A subscriber that takes nothing for so long loses its place if another one wants it. */
+    static final long PATIENCE_NS = 5_000_000_000L;
+    private static final long NEVER = Long.MIN_VALUE;
 
     private final Replica replica;
     private final ReadRate rate;
-    private int count;
+    /** When each subscription has last had credit. */
+    private final Map<StreamSubscription, MutableLong> creditedNs = new LinkedHashMap<>();
+    private long polledNs;
 
     public BackupStream(final Replica replica, final ReadRate rate)
     {
@@ -39,21 +48,40 @@ public final class BackupStream implements StreamSource
         {
             return StreamCode.UNSUPPORTED;
         }
-        final StateRecords records = count < LIMIT ? replica.readSnapshot() : null;
+        if (creditedNs.size() >= LIMIT)
+        {
+            endStalled();
+            return StreamCode.TOO_MANY;
+        }
+        final StateRecords records = replica.readSnapshot();
         if (null == records)
         {
-            return count < LIMIT && 0 == replica.snapshotIndex() ? StreamCode.POSITION_GONE : StreamCode.TOO_MANY;
+            return 0 == replica.snapshotIndex() ? StreamCode.POSITION_GONE : StreamCode.TOO_MANY;
         }
-        count++;
+        creditedNs.put(subscription, new MutableLong(NEVER));
         subscription.position(records.index());
         subscription.state = records;
         return StreamCode.DATA;
+    }
+
+    private void endStalled()
+    {
+        creditedNs.forEach((subscription, atNs) ->
+        {
+            if (NEVER != atNs.get() && polledNs - atNs.get() >= PATIENCE_NS && !subscription.isEnding())
+            {
+                subscription.end(StreamCode.TOO_MANY, 0);
+            }
+        });
     }
 
     @Override
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
         final StateRecords records = (StateRecords)subscription.state;
+        final MutableLong atNs = creditedNs.get(subscription);
+        atNs.set(NEVER == atNs.get() || subscription.hasCredit() ? nowNs : atNs.get());
+        polledNs = nowNs;
         if (!subscription.hasCredit())
         {
             return false;
@@ -107,6 +135,6 @@ public final class BackupStream implements StreamSource
     public void onClosed(final StreamSubscription subscription)
     {
         ((StateRecords)subscription.state).close();
-        count--;
+        creditedNs.remove(subscription);
     }
 }

@@ -8,6 +8,7 @@ import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.UnappliedCommands;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
@@ -39,6 +40,8 @@ public final class LogSource implements StreamSource
     private final RaftLog log;
     private final UnappliedCommands unapplied;
     private final ReadRate rate;
+    /** Has the buffer of all subscribers' cursors, which grows to the longest entry. */
+    private final EntryCursor shared;
     private final ExpandableArrayBuffer records = new ExpandableArrayBuffer(2 * StreamSubscription.MAX_LENGTH);
     private final LogRecordEncoder record = new LogRecordEncoder();
 
@@ -73,6 +76,7 @@ public final class LogSource implements StreamSource
         this.log = replica.log();
         this.unapplied = replica.unapplied();
         this.rate = rate;
+        this.shared = log.newCursor();
     }
 
     @Override
@@ -83,7 +87,9 @@ public final class LogSource implements StreamSource
         {
             return StreamCode.UNSUPPORTED;
         }
-        subscription.state = new Reader(log.newCursor(), replica.appliedIndex());
+        final EntryCursor cursor = log.newCursor();
+        cursor.shareBufferOf(shared);
+        subscription.state = new Reader(cursor, replica.appliedIndex());
         return StreamCode.DATA;
     }
 
@@ -148,7 +154,7 @@ public final class LogSource implements StreamSource
             {
                 continue;
             }
-            if (unapplied.contains(run.index()))
+            if (unapplied.contains(run.index()) || Sessions.isRelease(run))
             {
                 CoverageMark.UNAPPLIED_LEFT_OUT.hit();
                 continue;
@@ -157,7 +163,7 @@ public final class LogSource implements StreamSource
                 LogRecordEncoder.BLOCK_LENGTH + run.payloadLength() - headLength(run.type()), Long.BYTES);
             if (length > 0 && length + recordLength > subscription.room())
             {
-                if (!subscription.send(run.index(), records, 0, length))
+                if (!subscription.sendOrKeep(run.index(), records, 0, length))
                 {
                     return false;
                 }
@@ -168,7 +174,7 @@ public final class LogSource implements StreamSource
         }
         if (length > 0)
         {
-            return subscription.send(after, records, 0, length);
+            return subscription.sendOrKeep(after, records, 0, length);
         }
         if (subscription.isHalfSent())
         {

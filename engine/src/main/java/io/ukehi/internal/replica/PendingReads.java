@@ -56,6 +56,9 @@ final class PendingReads
      */
     private static final int NUMBER_OFFSET = 16;
     private static final int HEADER_LENGTH = 24;
+
+    /** The last quarter of a ring is for queries up to this length, so that long ones cannot keep them out. */
+    private static final int SHORT_LENGTH = 1024;
     private static final Consistency[] CONSISTENCIES = Consistency.values();
     private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
@@ -145,7 +148,8 @@ final class PendingReads
         final int offset,
         final int length)
     {
-        final int claim = ring.tryClaim(1 + consistency.value(), HEADER_LENGTH + length);
+        final boolean isCrowded = length > SHORT_LENGTH && ring.size() + length > ring.capacity() / 4 * 3;
+        final int claim = isCrowded ? -1 : ring.tryClaim(1 + consistency.value(), HEADER_LENGTH + length);
         if (claim < 0)
         {
             return QueryCode.REJECTED_BACK_PRESSURED;
@@ -356,30 +360,53 @@ final class PendingReads
     private void answer(
         final Consistency consistency, final MutableDirectBuffer buffer, final int offset, final int length)
     {
+        answer(buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET), consistency,
+            buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+    }
+
+    /** Answers a query for which the state is new enough, or hands it back if its sender has no room. */
+    void answer(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer query,
+        final int offset,
+        final int length)
+    {
         if (Consistency.STALE != consistency && raft.digests().isDisputed())
         {
-            reject(buffer, offset, QueryCode.REJECTED_STATES_DIFFER);
+            listener.onQuery(clientId, correlationId, QueryCode.REJECTED_STATES_DIFFER, 0, NOTHING, 0, 0);
+            return;
+        }
+        if (!listener.hasRoomForAnswer(clientId, 0))
+        {
+            listener.onQueryHeld(clientId, correlationId, consistency, query, offset, length);
             return;
         }
         final int replyLength;
         try
         {
-            replyLength = applier.query(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+            replyLength = applier.query(query, offset, length);
         }
         catch (final QueryFailedException failure)
         {
-            fail(buffer, offset, failure);
+            listener.onQueryFailed(failure);
+            final byte[] reason = QueryFailure.encode(failure.getCause());
+            listener.onQuery(clientId, correlationId, QueryCode.FAILED, 0, new UnsafeBuffer(reason), 0, reason.length);
             return;
         }
         if (CommandApplier.UNSUPPORTED == replyLength)
         {
-            reject(buffer, offset, QueryCode.REJECTED_UNSUPPORTED);
+            listener.onQuery(clientId, correlationId, QueryCode.REJECTED_UNSUPPORTED, 0, NOTHING, 0, 0);
+        }
+        else if (listener.hasRoomForAnswer(clientId, replyLength))
+        {
+            listener.onQuery(clientId, correlationId, QueryCode.ANSWERED, applier.appliedIndex(),
+                applier.queryReply(), 0, replyLength);
         }
         else
         {
-            listener.onQuery(
-                buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
-                QueryCode.ANSWERED, applier.appliedIndex(), applier.queryReply(), 0, replyLength);
+            listener.onQueryHeld(clientId, correlationId, consistency, query, offset, length);
         }
     }
 
@@ -388,14 +415,5 @@ final class PendingReads
         listener.onQuery(
             buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
             code, 0, NOTHING, 0, 0);
-    }
-
-    private void fail(final MutableDirectBuffer buffer, final int offset, final QueryFailedException failure)
-    {
-        listener.onQueryFailed(failure);
-        final byte[] reason = QueryFailure.encode(failure.getCause());
-        listener.onQuery(
-            buffer.getLong(offset + CLIENT_OFFSET), buffer.getLong(offset + CORRELATION_OFFSET),
-            QueryCode.FAILED, 0, new UnsafeBuffer(reason), 0, reason.length);
     }
 }

@@ -211,7 +211,7 @@ public final class PushSource implements StreamSource
         }
         if (length > 0)
         {
-            if (subscription.send(reader.number(), records, 0, length))
+            if (subscription.sendOrKeep(reader.number(), records, 0, length))
             {
                 wanted.sentProgress = wanted.progress;
                 return true;

@@ -240,6 +240,23 @@ public final class Replica
     }
 
     /**
+     * Answers a query from {@link ReplicaListener#onQueryHeld}. The state was new enough for it then, and never goes
+     * back.
+     */
+    public void answer(
+        final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+    {
+        if (isLoading())
+        {
+            listener.onQuery(clientId, correlationId, QueryCode.REJECTED_RECOVERING, 0, query, 0, 0);
+        }
+        else
+        {
+            reads.answer(clientId, correlationId, consistency, query, 0, query.capacity());
+        }
+    }
+
+    /**
      * The rest of a cycle: runs timers, sends appended entries, hands them to the flusher, finds out what has become
      * durable and committed, and applies it.
      *

@@ -1,5 +1,6 @@
 package io.ukehi.internal.replica;
 
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.statemachine.EntryHeader;
@@ -59,6 +60,26 @@ public interface ReplicaListener extends RaftEvents, SessionListener
         final QueryCode code,
         final long index,
         final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+    }
+
+    /** Whether the sender of a query can take an answer of a length now. If not, {@link #onQueryHeld} follows. */
+    default boolean hasRoomForAnswer(final long clientId, final int length)
+    {
+        return true;
+    }
+
+    /**
+     * A query may be answered from now on, but its sender has no room. The listener keeps the query, which is valid
+     * only during the call, and passes it to {@link Replica#answer} when there is room.
+     */
+    default void onQueryHeld(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer buffer,
         final int offset,
         final int length)
     {

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.SessionCloseEntryEncoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
 import io.ukehi.codecs.entry.SessionKeepAliveEntryEncoder;
 import io.ukehi.codecs.entry.SessionOpenEntryEncoder;
 import io.ukehi.internal.CoverageMark;
@@ -12,8 +13,10 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.ReplyMemory;
 import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.internal.statemachine.SessionOwner;
+import io.ukehi.internal.statemachine.SessionProposals;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.raft.Role;
@@ -53,6 +56,8 @@ public final class SessionGate
     private final SessionLimits limits;
     private final BooleanSupplier isRecovering;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH]);
+    private final UnsafeBuffer release = new UnsafeBuffer(new byte[BLOCK_LENGTH]);
+    private final SessionCommandEntryEncoder releaseEntry = new SessionCommandEntryEncoder();
     private final SessionOpenEntryEncoder openEntry = new SessionOpenEntryEncoder();
     private final SessionCloseEntryEncoder closeEntry = new SessionCloseEntryEncoder();
     private long keepAliveDueNs;
@@ -61,6 +66,8 @@ public final class SessionGate
     private int opensUnderWay;
     private long opensTerm;
     private long repeatCount;
+    /** Rounds of keep-alives for which it still counts that a client has found no memory. */
+    private long shortageRounds;
 
     SessionGate(
         final Raft raft,
@@ -122,21 +129,31 @@ public final class SessionGate
             listener.onSessionOpened(clientId, existing);
             return DONE;
         }
+        if (null != existing && isHoarding(existing))
+        {
+            return Refusal.SESSION_LIMIT.code;
+        }
+
         // A session that has long been silent could expire with the client's next command. An entry renews or ends it.
         if (opensTerm != raft.term())
         {
             opensTerm = raft.term();
             opensUnderWay = 0;
         }
-        if (null == existing && (sessions.count() + opensUnderWay >= limits.sessionLimit() || !hasMemoryForSession()))
+        final boolean isOperator = null != identity && identity.role().includes(ClientIdentity.Role.ADMIN);
+        final int sessionLimit = limits.sessionLimit() + (isOperator ? SessionLimits.OPERATOR_SESSIONS : 0);
+        // New clients are refused before those with a session have to wait.
+        if (null == existing &&
+            (sessions.count() + opensUnderWay >= sessionLimit || !isOperator && sessions.memory().isCrowded()))
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
+            onRefused();
             return Refusal.SESSION_LIMIT.code;
         }
         openEntry.wrap(entry, 0)
             .clientId(clientId)
             .timeoutNs(limits.timeoutNs())
-            .sessionLimit(limits.sessionLimit())
+            .sessionLimit(sessionLimit)
             .replyLimit(limits.replyLimit())
             .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensUnderWay))
             .pushRetention(limits.pushRetention());
@@ -151,12 +168,6 @@ public final class SessionGate
             return DONE;
         }
         return index;
-    }
-
-    /** New clients are refused before those with a session have to wait. */
-    private boolean hasMemoryForSession()
-    {
-        return sessions.memory().keptBytes() < limits.keptRepliesBytes() - limits.keptRepliesBytes() / 8;
     }
 
     /** The entry of a requested session is applied. */
@@ -227,7 +238,8 @@ public final class SessionGate
         final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
         if (index > 0)
         {
-            session.onProposed(raft.term(), sequence, length - BLOCK_LENGTH);
+            session.proposals(raft.term()).onProposed(sequence, length - BLOCK_LENGTH);
+            sessions.memory().onProposals(session);
             pending.add(index, raft.term(), session.id(), sequence, length);
         }
         return index;
@@ -254,6 +266,7 @@ public final class SessionGate
         }
         if (sequence < session.nextToPropose(term))
         {
+            confirm(session, firstUnanswered);
             answerAgain(session, sequence);
             return DONE;
         }
@@ -262,39 +275,107 @@ public final class SessionGate
             CoverageMark.GAP_REFUSED.hit();
             return Refusal.OUT_OF_ORDER.code;
         }
-        final long bytesUnderWay = session.proposedBytes(term);
-        if (!session.hasRoomFor(sequence, firstUnanswered) ||
-            bytesUnderWay > 0 && bytesUnderWay + length - BLOCK_LENGTH > limits.inflightBytes())
-        {
-            CoverageMark.SESSION_BUSY.hit();
-            return Refusal.SESSION_BUSY.code;
-        }
-        if (!pending.hasRoom(length) || isGreedy(session, sequence, bytesUnderWay))
+        final SessionProposals proposals = session.proposals(term);
+        if (proposals.count() > 0 && mustWait(session, proposals, sequence, firstUnanswered, length) ||
+            !pending.hasRoom(length) || isGreedy(session, sequence, proposals.bytes()))
         {
             return Refusal.BACK_PRESSURED.code;
         }
-        if (sessions.memory().isFull() && !passesFullMemory(session, firstUnanswered))
+        if (!session.hasRoomFor(sequence, firstUnanswered, 0) ||
+            !sessions.memory().admits(session, proposals, firstUnanswered))
         {
+            // Only a command that confirms more replies can pass, so the client must send this one again.
+            CoverageMark.SESSION_BUSY.hit();
+            onRefused();
+            confirm(session, firstUnanswered);
             return Refusal.SESSION_BUSY.code;
         }
         return 1;
     }
 
-    /** Commands pass one at a time for a while, so that renewals of locks outlast the sessions that fill the memory. */
-    private boolean passesFullMemory(final SessionState session, final long firstUnanswered)
+    /**
+     * Whether a command has to wait until commands in flight are applied. To refuse it now would make the client send
+     * those again.
+     */
+    private boolean mustWait(
+        final SessionState session,
+        final SessionProposals proposals,
+        final long sequence,
+        final long firstUnanswered,
+        final int length)
     {
-        final long excess = sessions.memory().keptBytes() - limits.keptRepliesBytes();
-        return 0 == pending.size() && excess < limits.keptRepliesBytes() / 8 ||
-            sessions.memory().isRelievedBy(session, firstUnanswered);
+        final boolean areSomeInVain = proposals.count() > sequence - 1 - session.lastSequence();
+        return areSomeInVain || !proposals.isWindowOpen() ||
+            proposals.bytes() + length - BLOCK_LENGTH > limits.inflightBytes() ||
+            !session.hasRoomFor(sequence, firstUnanswered, proposals.expectedBytes()) ||
+            !sessions.memory().admits(session, proposals, firstUnanswered);
     }
 
     /**
-     * Whether a session must send a command or expire, because others need the memory of its replies. To close it at
+     * A client says that it has all replies of its session below a sequence. It says so once to each leader.
+     *
+     * @return false if this leader cannot take it yet.
+     */
+    public boolean confirm(final long clientId, final long sessionId, final long firstUnanswered)
+    {
+        final long refusal = refusal();
+        final SessionState session = refusal < 0 ? null : sessions.get(sessionId);
+        if (null != session && session.clientId() == clientId)
+        {
+            confirm(session, firstUnanswered);
+        }
+        return !Refusal.BACK_PRESSURED.is(refusal);
+    }
+
+    private void confirm(final SessionState session, final long firstUnanswered)
+    {
+        final SessionProposals proposals = session.proposals(raft.term());
+        proposals.confirmedTo = Math.max(proposals.confirmedTo, Math.min(firstUnanswered, session.lastSequence() + 1));
+        release(session);
+    }
+
+    /**
+     * Lets the members drop a session's confirmed replies, if others may need their memory. The entry repeats an
+     * applied sequence without a command, which members of all versions understand. Returns the number of
+     * proposed entries.
+     */
+    private int release(final SessionState session)
+    {
+        final SessionProposals proposals = session.proposals(raft.term());
+        final long from = Math.max(proposals.releasedTo, session.firstUnanswered());
+        if (!sessions.memory().isFilling() ||
+            session.keptBytesFrom(from) - session.keptBytesFrom(proposals.confirmedTo) < ReplyMemory.FEW_BYTES)
+        {
+            return 0;
+        }
+        releaseEntry.wrap(release, 0)
+            .sessionId(session.id())
+            .sequence(proposals.confirmedTo - 1)
+            .firstUnanswered(proposals.confirmedTo);
+        if (raft.propose(EntryType.SESSION_COMMAND, release, 0, BLOCK_LENGTH) <= 0)
+        {
+            return 0;
+        }
+        CoverageMark.REPLIES_RELEASED.hit();
+        proposals.releasedTo = proposals.confirmedTo;
+        return 1;
+    }
+
+    /**
+     * Whether a session must confirm replies or expire, because others need the memory of its replies. To close it at
      * once would free locks whose holder still trusts them.
      */
     private boolean isHoarding(final SessionState session)
     {
-        return !hasMemoryForSession() && sessions.memory().isRelievedBy(session, Long.MAX_VALUE);
+        final ReplyMemory memory = sessions.memory();
+        return shortageRounds > 0 && memory.isCrowded() &&
+            memory.keepsMuch(session, session.proposals(raft.term()).confirmedTo);
+    }
+
+    /** A command or a new session was refused, perhaps for want of memory. */
+    private void onRefused()
+    {
+        shortageRounds = sessions.memory().isCrowded() ? 2 * limits.timeoutNs() / KEEP_ALIVE_INTERVAL_NS + 1 : 0;
     }
 
     /**
@@ -345,12 +426,15 @@ public final class SessionGate
         }
         isKeepAliveDueKnown = true;
         keepAliveDueNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
+        shortageRounds = Math.max(0, shortageRounds - 1);
         int proposed = 0;
         int count = 0;
         boolean isAnyAway = false;
         for (int i = 0; i < sessions.count(); i++)
         {
             final SessionState session = sessions.at(i);
+            // The entry counts as a sign of life.
+            proposed += clients.isPresent(session.clientId()) ? release(session) : 0;
             if (session.isClosed())
             {
                 // The client may have missed it, as when the leader changed.

@@ -13,12 +13,15 @@ import io.ukehi.internal.statemachine.Pushes;
  * @param inflightBytes   bytes of a session's commands that may be proposed and not applied; 1 or more. A single
  *                        command may be longer.
  * @param pushRetention   bytes of messages to all clients that are kept, 0 or more.
- * @param keptRepliesBytes heap of this member for the kept replies of all sessions; not in any entry.
+ * @param keptRepliesBytes heap of this member for the kept replies of all sessions; the members agree on the lowest.
  */
 public record SessionLimits(
     int sessionLimit, long timeoutNs, int replyLimit, int replyBytesLimit, int inflightBytes,
     int pushRetention, long keptRepliesBytes)
 {
+    /** Sessions above the limit that only clients with the role admin get. */
+    public static final int OPERATOR_SESSIONS = 4;
+
     /** The defaults. */
     public static final SessionLimits DEFAULT =
         new SessionLimits(128, 10_000_000_000L, 16 * 1024, 4 * 1024 * 1024, 4 * 1024 * 1024);

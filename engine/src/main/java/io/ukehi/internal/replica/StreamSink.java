@@ -31,6 +31,12 @@ public interface StreamSink
         int offset,
         int length);
 
+    /** False if {@link #send} would return {@link #LATER}, so that nothing is read in vain. */
+    default boolean hasRoom(final long clientId)
+    {
+        return true;
+    }
+
     /** Whether a client is connected. */
     boolean isConnected(long clientId);
 }

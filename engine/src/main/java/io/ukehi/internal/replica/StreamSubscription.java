@@ -2,7 +2,9 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.connection.BufferPool;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -13,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class StreamSubscription
 {
-    /** Most bytes of data in one message. It fits the shortest terms of a publication to a client. */
+    /** Most bytes of data in one message. The message needs no buffer from a pool. */
     static final int MAX_LENGTH = 16 * 1024;
 
     static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
@@ -35,6 +37,12 @@ final class StreamSubscription
     boolean isGone;
 
     private final StreamSink sink;
+    private final BufferPool pool;
+    private final BufferPool.Loan loan;
+    /** The copy of a long piece that is not sent to its end; null if there is none. */
+    private DirectBuffer kept;
+    private int keptLength;
+    private long positionAfterKept;
     private long position;
     private long credit;
     /** Bytes of an unfinished piece that are sent. */
@@ -45,8 +53,15 @@ final class StreamSubscription
     private long askedNs;
 
     StreamSubscription(
-        final StreamSink sink, final StreamSource source, final long clientId, final long id, final long position)
+        final StreamSink sink,
+        final BufferPool pool,
+        final StreamSource source,
+        final long clientId,
+        final long id,
+        final long position)
     {
+        this.pool = pool;
+        this.loan = pool.new Loan(this::onRecalled);
         this.sink = sink;
         this.source = source;
         this.clientId = clientId;
@@ -139,6 +154,72 @@ final class StreamSubscription
         sentOfPiece = 0;
         position = after;
         return true;
+    }
+
+    /**
+     * As {@link #send}, for a source that would have to read and encode a long piece again in each cycle. The
+     * subscription keeps a copy of such a piece, and sends that before the source is polled again.
+     *
+     * @return whether all of it is sent or kept.
+     */
+    boolean sendOrKeep(final long after, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (null != kept)
+        {
+            return false;
+        }
+        if (length <= MAX_LENGTH || !pool.canLend(length))
+        {
+            return send(after, buffer, offset, length);
+        }
+        final MutableDirectBuffer copy = loan.take(length);
+        if (null != copy)
+        {
+            copy.putBytes(0, buffer, offset, length);
+            kept = copy;
+            keptLength = length;
+            positionAfterKept = after;
+            sendKept();
+        }
+        return null != copy;
+    }
+
+    /** Goes on with the piece that is kept. Returns whether the source may be polled. */
+    boolean sendKept()
+    {
+        if (null != kept)
+        {
+            final long before = sentBytes;
+            final boolean isSent = send(positionAfterKept, kept, 0, keptLength);
+            loan.onProgress((int)(sentBytes - before));
+            if (isSent)
+            {
+                close();
+            }
+        }
+        return null == kept && !isWaitingForBuffer();
+    }
+
+    boolean isWaitingForBuffer()
+    {
+        return loan.isWaiting();
+    }
+
+    /** Others needed the buffer of a piece that the client hardly reads. It subscribes again from its position. */
+    private void onRecalled()
+    {
+        if (null != kept)
+        {
+            kept = null;
+            end(StreamCode.UNKNOWN, 0);
+        }
+    }
+
+    /** Returns the buffer that it has borrowed. */
+    void close()
+    {
+        kept = null;
+        loan.end();
     }
 
     private boolean offer(

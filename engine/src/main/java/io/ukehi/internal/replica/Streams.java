@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.connection.BufferPool;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Map;
@@ -18,8 +19,9 @@ public final class Streams
     /** Most subscriptions of one client. */
     static final int CLIENT_LIMIT = 16;
 
-    /** Most subscriptions of all clients. */
-    static final int LIMIT = 1024;
+    /** Most subscriptions of all clients. Each client may have its first ones beyond that. */
+    public static final int LIMIT = 1024;
+    public static final int FIRST_OF_CLIENT = 2;
 
     /** Bytes that one subscription sends in a cycle before the next one has its turn, and all of them together. */
     private static final int TURN_LENGTH = 2 * StreamSubscription.MAX_LENGTH;
@@ -29,15 +31,18 @@ public final class Streams
     private static final long ABANDONED_NS = 5_000_000_000L;
 
     private final StreamSink sink;
+    private final BufferPool pool;
     private final Map<SourceKind, StreamSource> sources = new EnumMap<>(SourceKind.class);
     private final ArrayList<StreamSubscription> subscriptions = new ArrayList<>();
     private long cycleNs;
     private int turn;
     private boolean isHeldUp;
 
-    public Streams(final StreamSink sink)
+    /** @param pool lends the heap for long pieces. */
+    public Streams(final StreamSink sink, final BufferPool pool)
     {
         this.sink = sink;
+        this.pool = pool;
     }
 
     /** Adds a source. Returns this. */
@@ -97,7 +102,7 @@ public final class Streams
         else
         {
             final StreamSubscription subscription =
-                new StreamSubscription(sink, sources.get(kind), clientId, id, position);
+                new StreamSubscription(sink, pool, sources.get(kind), clientId, id, position);
             subscription.grant(credit);
             final StreamCode code = subscription.source.onSubscribe(subscription, buffer, offset, length);
             if (StreamCode.DATA == code)
@@ -135,7 +140,7 @@ public final class Streams
         {
             removeIf(subscription -> !sink.isConnected(subscription.clientId));
         }
-        return count < CLIENT_LIMIT && subscriptions.size() < LIMIT;
+        return count < FIRST_OF_CLIENT || count < CLIENT_LIMIT && subscriptions.size() < LIMIT;
     }
 
     /** A client cannot end a subscription while it is cut off, or has turned to another leader. */
@@ -177,7 +182,7 @@ public final class Streams
         {
             return 0;
         }
-        int workCount = 0;
+        int workCount = pool.doWork(nowNs);
         int left = CYCLE_LENGTH;
         turn = turn + 1 < count ? turn + 1 : 0;
         for (int i = 0; i < count; i++)
@@ -185,10 +190,13 @@ public final class Streams
             final StreamSubscription subscription = subscriptions.get(turn + i < count ? turn + i : turn + i - count);
             final long before = subscription.sentBytes;
             subscription.isHeldUp = false;
-            if (left > 0)
+            if (left > 0 && sink.hasRoom(subscription.clientId))
             {
+                final boolean wasWaiting = subscription.isWaitingForBuffer();
                 workCount += poll(subscription, nowNs);
-                left -= (int)(subscription.sentBytes - before);
+                // A long piece that was read in vain has taken the time of a cycle too.
+                left = !wasWaiting && subscription.isWaitingForBuffer() ?
+                    0 : left - (int)(subscription.sentBytes - before);
             }
             else
             {
@@ -219,9 +227,10 @@ public final class Streams
 
     private static int poll(final StreamSubscription subscription, final long nowNs)
     {
-        final long turnEnd = subscription.sentBytes + TURN_LENGTH;
+        final long before = subscription.sentBytes;
+        final long turnEnd = before + TURN_LENGTH;
         int count = 0;
-        while (!subscription.isEnding() && subscription.source.poll(subscription, nowNs))
+        while (!subscription.isEnding() && subscription.sendKept() && subscription.source.poll(subscription, nowNs))
         {
             count++;
             if (subscription.sentBytes >= turnEnd)
@@ -230,13 +239,14 @@ public final class Streams
                 break;
             }
         }
-        return count;
+        return 0 == count && subscription.sentBytes > before ? 1 : count;
     }
 
     private void remove(final int place)
     {
         final StreamSubscription removed = subscriptions.get(place);
         ArrayListUtil.fastUnorderedRemove(subscriptions, place);
+        removed.close();
         removed.source.onClosed(removed);
     }
 

@@ -1,6 +1,7 @@
 package io.ukehi.internal.service;
 
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.Stage;
@@ -78,6 +79,24 @@ public abstract class ClientReplies implements ReplicaListener
         final int length)
     {
         gateway.get().queryReply(clientId, correlationId, code, index, reply, offset, length);
+    }
+
+    @Override
+    public boolean hasRoomForAnswer(final long clientId, final int length)
+    {
+        return gateway.get().hasRoomForAnswer(clientId, length);
+    }
+
+    @Override
+    public void onQueryHeld(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        gateway.get().hold(clientId, correlationId, consistency, buffer, offset, length);
     }
 
     @Override

@@ -3,12 +3,14 @@ package io.ukehi.internal.service;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.internal.Stage;
+import io.ukehi.internal.connection.BufferPool;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.RaftLog;
@@ -20,14 +22,17 @@ import io.ukehi.internal.replica.PushSource;
 import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.ClientRequest;
+import io.ukehi.internal.transport.KeptReply;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.ClientIdentity;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 
 /**
  * Passes the requests of clients to the replica, and sends what they have subscribed to. {@link ClientReplies} sends
@@ -56,12 +61,20 @@ public final class ClientService implements ClientHandler
     private final LongSupplier errorCount;
     private final ClientPresence presence;
     private final Streams streams;
+    private final KeptReply kept = new KeptReply();
     private long refusedCount;
     private long countedNs;
 
-    /** @param gateway gives the present one, which is another after the media driver was replaced. */
+    /**
+     * @param gateway gives the present one, which is another after the media driver was replaced.
+     * @param pool    lends the heap for long commands and messages that subscribers get.
+     */
     public ClientService(
-        final Replica replica, final Supplier<ClientGateway> gateway, final Admin admin, final LongSupplier errorCount)
+        final Replica replica,
+        final Supplier<ClientGateway> gateway,
+        final BufferPool pool,
+        final Admin admin,
+        final LongSupplier errorCount)
     {
         this.replica = replica;
         this.gateway = gateway;
@@ -69,7 +82,7 @@ public final class ClientService implements ClientHandler
         this.errorCount = errorCount;
         this.presence = clientId -> gateway.get().isPresent(clientId);
         final ReadRate rate = new ReadRate(READ_BYTES_PER_SECOND);
-        this.streams = new Streams(new GatewaySink(gateway))
+        this.streams = new Streams(new GatewaySink(gateway), pool)
             .source(SourceKind.LOG, new LogSource(replica, rate))
             .source(SourceKind.SNAPSHOT, new BackupStream(replica, rate))
             .source(SourceKind.PUSH, new PushSource(replica));
@@ -214,6 +227,35 @@ public final class ClientService implements ClientHandler
         return replica.query(
             query.clientId, query.correlationId, query.consistency, query.maxLagNs, query.buffer, query.offset,
             query.length);
+    }
+
+    @Override
+    public void onRoomForAnswer(
+        final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+    {
+        replica.answer(clientId, correlationId, consistency, query);
+    }
+
+    @Override
+    public KeptReply keptReply(final long clientId, final long sequence)
+    {
+        final SessionState session = replica.sessions().ofClient(clientId);
+        if (null == session || !session.hasReply(sequence))
+        {
+            return null;
+        }
+        kept.index = session.replyIndex(sequence);
+        kept.token = session.replyToken(sequence);
+        kept.buffer = session.replyBuffer();
+        kept.offset = session.replyOffset(sequence);
+        kept.length = session.replyLength(sequence);
+        return kept;
+    }
+
+    @Override
+    public boolean onConfirm(final long clientId, final long sessionId, final long firstUnanswered)
+    {
+        return replica.gate().confirm(clientId, sessionId, firstUnanswered);
     }
 
     @Override

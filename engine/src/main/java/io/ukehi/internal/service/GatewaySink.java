@@ -1,7 +1,7 @@
 package io.ukehi.internal.service;
 
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.replica.StreamSink;
 import io.ukehi.internal.transport.ClientGateway;
 import java.util.function.Supplier;
@@ -37,6 +37,12 @@ final class GatewaySink implements StreamSink
             case Outlet.LATER -> LATER;
             default -> GONE;
         };
+    }
+
+    @Override
+    public boolean hasRoom(final long clientId)
+    {
+        return gateway.get().hasRoomForStream(clientId);
     }
 
     @Override

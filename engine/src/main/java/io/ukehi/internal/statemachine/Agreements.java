@@ -8,12 +8,14 @@ public final class Agreements
 {
     private final AppliedState state;
     private final Timers timers;
+    private final ReplyMemory replies;
     private final int knownRulesVersion;
     private long stateLimit = Configuration.NO_STATE_LIMIT;
 
-    Agreements(final AppliedState state, final Timers timers)
+    Agreements(final AppliedState state, final Timers timers, final ReplyMemory replies)
     {
         this.state = state;
+        this.replies = replies;
         this.timers = timers;
         this.knownRulesVersion = state.stateMachine.rulesVersion();
         if (knownRulesVersion < 0)
@@ -57,10 +59,11 @@ public final class Agreements
         }
     }
 
-    /** Limits the timers, and tells the state machine its limit in bytes if that has changed. */
+    /** Limits timers and kept replies, and tells the state machine its limit in bytes if that has changed. */
     public void applyLimits(final Configuration agreed)
     {
         timers.limit(agreed.timerLimit());
+        replies.agree(agreed.replyLimit());
         final long maxBytes = agreed.stateLimit();
         if (maxBytes != stateLimit)
         {

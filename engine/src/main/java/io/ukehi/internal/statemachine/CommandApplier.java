@@ -98,7 +98,7 @@ public final class CommandApplier
         this.state = new AppliedState(
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
-        this.agreements = new Agreements(state, timers);
+        this.agreements = new Agreements(state, timers, sessions.memory());
         this.sessionApplier = new SessionApplier(sessions, pushes, cursor, state, listener);
     }
 

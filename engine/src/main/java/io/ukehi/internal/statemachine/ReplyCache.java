@@ -79,13 +79,13 @@ final class ReplyCache
     /** Bytes of heap for replies. Differs between replicas. */
     int memoryBytes()
     {
-        return ring.capacity();
+        return ring.capacity() + ring.slotBytes();
     }
 
     /** Gives up memory that the kept replies do not need. */
     void trim()
     {
-        ring.trim(INITIAL_CAPACITY);
+        ring.trim(INITIAL_SLOTS, INITIAL_CAPACITY);
     }
 
     boolean contains(final long sequence)

@@ -22,6 +22,9 @@ import org.agrona.DirectBuffer;
  *   there              above             -                   not taken: what comes before it is missing
  *   there              at or below       -                   the reply that was kept; none, if the client has it
  * </pre>
+ * There is room while the session keeps fewer bytes of replies than its limit, and all sessions fewer than the members
+ * have agreed on. An entry that repeats a sequence without a command only releases replies.
+ * <p>
  * {@link CommandApplier} has skipped the entries that are too short for their type.
  */
 final class SessionApplier
@@ -159,29 +162,39 @@ final class SessionApplier
         }
         session.acknowledge(buffer.getLong(offset + FIRST_UNANSWERED_OFFSET, LITTLE_ENDIAN));
         final int length = cursor.payloadLength() - blockLength;
-        if (sequence <= session.lastSequence())
+        final boolean isNext = sequence == session.lastSequence() + 1;
+        final boolean hasMemory = sessions.memory().hasRoomAfter(session);
+        if (sequence <= session.lastSequence() && Sessions.isRelease(cursor) && sessions.memory().isAgreed())
         {
-            session.onCommitted(cursor.term(), sequence, length, false);
+            // There may be many, and only older versions need the list of skipped commands to tell them from commands.
+            state.onEntryDone();
+        }
+        else if (sequence <= session.lastSequence())
+        {
             onRepeated(session, sequence);
         }
         else if (session.isClosed)
         {
-            session.onCommitted(cursor.term(), sequence, length, false);
+            session.proposals.onNotTaken(cursor.term(), length);
             state.onCommandSkipped();
         }
-        else if (sequence == session.lastSequence() + 1 && session.hasRoomFor(sequence, session.firstUnanswered()))
+        else if (isNext && hasMemory && session.hasRoomFor(sequence, session.firstUnanswered(), 0))
         {
             state.applyCommand(sessionId, sequence, session, offset + blockLength, length);
             final ReplyBuffer reply = state.reply;
             session.onApplied(sequence, cursor.index(), cursor.token(), reply.content, 0, reply.length());
-            session.onCommitted(cursor.term(), sequence, length, true);
+            session.proposals.onApplied(cursor.term(), length, reply.length());
             state.onEntryDone();
             listener.onApplied(state.header, reply.content, 0, reply.length());
         }
         else
         {
             CoverageMark.COMMAND_OUT_OF_ORDER.hit();
-            session.onCommitted(cursor.term(), sequence, length, false);
+            session.proposals.onNotTaken(cursor.term(), length);
+            if (isNext && !hasMemory)
+            {
+                session.proposals.onMemoryFull();
+            }
             state.onCommandSkipped();
             listener.onNotTaken(session, sequence);
         }

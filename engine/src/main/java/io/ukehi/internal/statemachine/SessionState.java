@@ -2,7 +2,6 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
 import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
@@ -28,6 +27,7 @@ public final class SessionState
     // What ReplyMemory has counted for this session.
     long countedKeptBytes;
     int countedMemoryBytes;
+    long countedExpectedBytes;
     /** Session time of its last entry, in nanoseconds. */
     long lastActiveNs;
     ClientIdentity owner;
@@ -35,10 +35,8 @@ public final class SessionState
     private long lastSequence;
     private long firstUnanswered = 1;
 
-    // Fields of the present leader: commands that it has proposed and not applied yet. Neither replicated nor stored.
-    private long proposedTerm;
-    private long proposedSequence;
-    private long proposedBytes;
+    /** Neither replicated nor stored. */
+    final SessionProposals proposals = new SessionProposals();
 
     SessionState(
         final long id,
@@ -122,13 +120,21 @@ public final class SessionState
     /**
      * Whether there is room for a command's reply, after the replies that the client has are released. The leader
      * checks this before it proposes, and every member before it applies.
+     *
+     * @param expectedBytes of the replies to earlier commands that are not applied yet.
      */
-    public boolean hasRoomFor(final long sequence, final long clientFirstUnanswered)
+    public boolean hasRoomFor(final long sequence, final long clientFirstUnanswered, final long expectedBytes)
     {
         final long first = Math.max(clientFirstUnanswered, firstUnanswered);
+        final long room = replyBytesLimit - expectedBytes;
         // The sum of all is known. That from one on is in its record, which the processor's cache may no longer have.
-        return sequence - first < replyLimit &&
-            (replies.bytes() < replyBytesLimit || replies.bytesFrom(first) < replyBytesLimit);
+        return sequence - first < replyLimit && (replies.bytes() < room || replies.bytesFrom(first) < room);
+    }
+
+    /** Bytes of the kept replies from a sequence on, with their headers. */
+    public long keptBytesFrom(final long sequence)
+    {
+        return replies.keptBytesFrom(sequence);
     }
 
     /** Whether the session has the reply to a command. */
@@ -180,43 +186,16 @@ public final class SessionState
         lastSequence = sequence;
     }
 
+    /** What the leader of a term has proposed. */
+    public SessionProposals proposals(final long term)
+    {
+        return proposals.in(term);
+    }
+
     /** The sequence that the leader of this term may propose next. It is above all applied ones. */
     public long nextToPropose(final long term)
     {
-        return proposedTerm == term ? Math.max(proposedSequence, lastSequence) + 1 : lastSequence + 1;
-    }
-
-    /** Bytes of commands that the leader of this term has proposed and not applied yet. */
-    public long proposedBytes(final long term)
-    {
-        return proposedTerm == term ? proposedBytes : 0;
-    }
-
-    /** The leader of a term has proposed a command of this length. */
-    public void onProposed(final long term, final long sequence, final int length)
-    {
-        if (proposedTerm != term)
-        {
-            CoverageMark.SESSION_PROPOSES_IN_NEW_TERM.hit();
-            proposedTerm = term;
-            proposedBytes = 0;
-        }
-        proposedSequence = sequence;
-        proposedBytes += length;
-    }
-
-    /** A command that the leader of a term has proposed is committed, applied or not. */
-    void onCommitted(final long term, final long sequence, final int length, final boolean isApplied)
-    {
-        if (proposedTerm == term)
-        {
-            proposedBytes -= length;
-            if (!isApplied && sequence > lastSequence)
-            {
-                // This command and all after it must be proposed again.
-                proposedSequence = lastSequence;
-            }
-        }
+        return Math.max(proposals.in(term).sequence(), lastSequence) + 1;
     }
 
     long digest()

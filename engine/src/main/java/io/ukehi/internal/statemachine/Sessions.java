@@ -2,8 +2,12 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -49,6 +53,20 @@ public final class Sessions
 
     Sessions()
     {
+    }
+
+    /** Whether an entry only releases replies. No client's command may confirm its own reply. */
+    public static boolean isRelease(final EntryCursor entry)
+    {
+        return EntryType.SESSION_COMMAND == entry.type() &&
+            SessionCommandEntryDecoder.BLOCK_LENGTH == entry.payloadLength() &&
+            fieldOf(entry, SessionCommandEntryDecoder.firstUnansweredEncodingOffset()) >
+            fieldOf(entry, SessionCommandEntryDecoder.sequenceEncodingOffset());
+    }
+
+    private static long fieldOf(final EntryCursor entry, final int offset)
+    {
+        return entry.buffer().getLong(entry.payloadOffset() + offset, ByteOrder.LITTLE_ENDIAN);
     }
 
     /** The memory of the replies that the sessions keep. */
@@ -101,6 +119,7 @@ public final class Sessions
         else
         {
             term = entryTerm;
+            memory.onTerm(term);
             for (int i = 0; i < all.size(); i++)
             {
                 all.get(i).lastActiveNs = timeNs;

@@ -1,13 +1,11 @@
 package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.Outlet;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 
 /** Reaches clients through Aeron: over UDP, and over IPC on the same machine. */
 public final class AeronGatewayPort implements GatewayPort
@@ -20,7 +18,7 @@ public final class AeronGatewayPort implements GatewayPort
     private final ClientIngress udp;
     /** Ingress over IPC; null if there is none. */
     private final ClientIngress ipc;
-    private Receiver receiver;
+    private ClientIngress polled;
     private boolean isIpcFirst;
 
     /**
@@ -34,11 +32,8 @@ public final class AeronGatewayPort implements GatewayPort
         this.aeron = aeron;
         this.security = security;
         streamId = config.ingressStreamId;
-        final int longest = ClientAdapter.COMMAND_OVERHEAD_LENGTH + config.maxCommandLength;
-        udp = null == config.ingressChannel ? null :
-            new ClientIngress(aeron, config.ingressChannel, streamId, this::onUdpMessage, longest);
-        ipc = !config.isIpcIngress ? null :
-            new ClientIngress(aeron, "aeron:ipc", streamId + config.nodeId, this::onIpcMessage, longest);
+        udp = null == config.ingressChannel ? null : new ClientIngress(aeron, config.ingressChannel, streamId);
+        ipc = !config.isIpcIngress ? null : new ClientIngress(aeron, "aeron:ipc", streamId + config.nodeId);
     }
 
     @Override
@@ -49,37 +44,36 @@ public final class AeronGatewayPort implements GatewayPort
 
     /** UDP and IPC share the limit, and take turns to be first. */
     @Override
-    public int poll(final Receiver to, final int fragmentLimit)
+    public int poll(final Receiver remote, final Receiver local, final int fragmentLimit)
     {
-        receiver = to;
         isIpcFirst = !isIpcFirst;
-        final ClientIngress first = isIpcFirst ? ipc : udp;
-        final ClientIngress second = isIpcFirst ? udp : ipc;
-        final int count = null == first ? 0 : first.poll(fragmentLimit);
-        return count + (null == second ? 0 : second.poll(fragmentLimit - count));
+        polled = isIpcFirst ? ipc : udp;
+        final int count = null == polled ? 0 : polled.poll(isIpcFirst ? local : remote, fragmentLimit);
+        polled = isIpcFirst ? udp : ipc;
+        return count + (null == polled ? 0 : polled.poll(isIpcFirst ? remote : local, fragmentLimit - count));
     }
 
     /** The owner of a stream is looked up after its message was read, so it is never an earlier one. */
-    private Action onUdpMessage(final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public Caller caller()
     {
-        return deliver(
-            null == security ? null : security.callerOf(udp.image().sessionId(), streamId), buffer, offset, length);
-    }
-
-    private Action onIpcMessage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        return deliver(null == security ? null : Caller.LOCAL, buffer, offset, length);
-    }
-
-    private Action deliver(final Caller caller, final DirectBuffer buffer, final int offset, final int length)
-    {
-        return receiver.onMessage(caller, buffer, offset, length) ? Action.CONTINUE : Action.ABORT;
+        if (null == security)
+        {
+            return null;
+        }
+        return polled == ipc ? Caller.LOCAL : security.callerOf(udp.image().sessionId(), streamId);
     }
 
     @Override
-    public int doWork()
+    public boolean hasImage(final int image)
     {
-        return (null == udp ? 0 : udp.doWork()) + (null == ipc ? 0 : ipc.doWork());
+        return polled.hasImage(image);
+    }
+
+    @Override
+    public int doWork(final Receiver remote, final Receiver local)
+    {
+        return (null == udp ? 0 : udp.doWork(remote)) + (null == ipc ? 0 : ipc.doWork(local));
     }
 
     @Override

@@ -339,6 +339,17 @@ public final class AeronPeers implements PeerLink, AutoCloseable
         return null != peer && peer.isConnected();
     }
 
+    /** Bytes of shared memory that the open streams to and from other members take. */
+    public long streamsLength()
+    {
+        long length = controlInbound.length() + bulkInbound.length() + snapshotInbound.length();
+        for (final PeerStreams peer : peers)
+        {
+            length += peer.length();
+        }
+        return length;
+    }
+
     /** Number of nodes that have a link but are no members. */
     int guestCount()
     {

@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.AdminRequestDecoder;
 import io.ukehi.codecs.client.CloseDecoder;
 import io.ukehi.codecs.client.CommandDecoder;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.codecs.client.ConnectDecoder;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.KeepAliveDecoder;
@@ -16,6 +17,7 @@ import io.ukehi.codecs.client.StatusRequestDecoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.Envelope;
+import io.ukehi.internal.connection.MessageAssembler;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -58,6 +60,7 @@ public final class ClientAdapter
     private final AdminRequestDecoder admin = new AdminRequestDecoder();
     private final QueryDecoder query = new QueryDecoder();
     private final SubscribeDecoder subscribe = new SubscribeDecoder();
+    private final ConfirmDecoder confirm = new ConfirmDecoder();
     private final StatusRequestDecoder statusRequest = new StatusRequestDecoder();
     /** The commands of the present message that are not read yet. */
     private int commandsOffset;
@@ -81,8 +84,14 @@ public final class ClientAdapter
      */
     public ClientRequest read(final DirectBuffer buffer, final int offset, final int length)
     {
+        return read(buffer, offset, length, false);
+    }
+
+    /** @param isChecked whether the same bytes were read before, so that their checksum is known to be right. */
+    ClientRequest read(final DirectBuffer buffer, final int offset, final int length, final boolean isChecked)
+    {
         DropReason fault = envelope.open(buffer, offset, length);
-        fault = null == fault ? envelope.check(buffer, offset, length) : fault;
+        fault = null == fault && !isChecked ? envelope.check(buffer, offset, length) : fault;
         fault = null == fault ? decode(buffer, offset + HEADER_LENGTH, offset + length) : fault;
         if (null != fault)
         {
@@ -93,6 +102,30 @@ public final class ClientAdapter
         commandsOffset = offset + HEADER_LENGTH + envelope.blockLength();
         commandsEnd = offset + length;
         return request;
+    }
+
+    /**
+     * Reads the beginning of a long message, without its checksum. Only the type, the client's id, the correlation id
+     * and the version are set.
+     *
+     * @param head has {@link MessageAssembler#HEAD_LENGTH} bytes.
+     * @return null unless it begins a command or a query for this node.
+     */
+    ClientRequest readHead(final DirectBuffer head)
+    {
+        final int length = MessageAssembler.HEAD_LENGTH;
+        if (null != envelope.open(head, 0, length) || null != envelope.checkAddress(head, 0) ||
+            HEADER_LENGTH + envelope.blockLength() + CommandRecordDecoder.BLOCK_LENGTH > length)
+        {
+            return null;
+        }
+        request.clientId = head.getLong(HEADER_LENGTH + CLIENT_ID_OFFSET, MessageHeaderDecoder.BYTE_ORDER);
+        request.version = envelope.version();
+        final boolean isQuery = QueryDecoder.TEMPLATE_ID == envelope.templateId();
+        request.type = isQuery ? ClientRequest.Type.QUERY : ClientRequest.Type.COMMAND;
+        request.correlationId = head.getLong(HEADER_LENGTH + (isQuery ? QueryDecoder.correlationIdEncodingOffset() :
+            envelope.blockLength() + CommandRecordDecoder.sequenceEncodingOffset()), MessageHeaderDecoder.BYTE_ORDER);
+        return isQuery || CommandDecoder.TEMPLATE_ID == envelope.templateId() ? request : null;
     }
 
     /** Puts the next command of the message into its request. Returns false after the last one. */
@@ -117,7 +150,9 @@ public final class ClientAdapter
         return switch (templateId)
         {
             case ConnectDecoder.TEMPLATE_ID -> version < ConnectDecoder.endpointCountSinceVersion() ?
-                ConnectDecoder.endpointCountEncodingOffset() : ConnectDecoder.BLOCK_LENGTH;
+                ConnectDecoder.endpointCountEncodingOffset() : version < ConnectDecoder.takesPartsSinceVersion() ?
+                ConnectDecoder.takesPartsEncodingOffset() : ConnectDecoder.BLOCK_LENGTH;
+            case ConfirmDecoder.TEMPLATE_ID -> ConfirmDecoder.BLOCK_LENGTH;
             case CommandDecoder.TEMPLATE_ID -> CommandDecoder.BLOCK_LENGTH;
             case AdminRequestDecoder.TEMPLATE_ID -> AdminRequestDecoder.BLOCK_LENGTH;
             case QueryDecoder.TEMPLATE_ID -> QueryDecoder.BLOCK_LENGTH;
@@ -168,6 +203,7 @@ public final class ClientAdapter
                     request.channel = connect.responseChannel();
                     request.streamId = connect.responseStreamId();
                     request.endpointCount = Math.max(0, connect.endpointCount());
+                    request.takesParts = 1 == connect.takesParts();
                 }
                 return fault;
             }
@@ -183,6 +219,13 @@ public final class ClientAdapter
                     request.streamId = statusRequest.responseStreamId();
                 }
                 return fault;
+            }
+            case ConfirmDecoder.TEMPLATE_ID ->
+            {
+                confirm.wrap(buffer, blockOffset, blockLength, version);
+                request.type = ClientRequest.Type.CONFIRM;
+                request.sessionId = confirm.sessionId();
+                request.correlationId = confirm.firstUnanswered();
             }
             case OpenSessionDecoder.TEMPLATE_ID -> request.type = ClientRequest.Type.OPEN_SESSION;
             case CloseDecoder.TEMPLATE_ID -> request.type = ClientRequest.Type.CLOSE;

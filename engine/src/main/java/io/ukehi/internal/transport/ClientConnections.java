@@ -2,8 +2,13 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.GrowingOutlet;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.StreamNeed;
+import io.ukehi.statemachine.ClientIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +24,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 final class ClientConnections implements AutoCloseable
 {
     private static final int TICKS = 8;
+
+    private static final int FIRST_CLIENTS_OF_NAME = 2;
 
     /** Number of publications that may be opened at once, above the number of clients, because clients come and go. */
     private static final int OPEN_SLACK = 64;
@@ -47,13 +54,16 @@ final class ClientConnections implements AutoCloseable
     private final ArrayList<ClientConnection> busy;
     /** Clients in the order in which they came. Some may still be half-open; others are connected or have gone. */
     private final ArrayDeque<ClientConnection> newcomers;
-    private final ArrayDeque<ClientReplyQueue> freeQueues = new ArrayDeque<>();
-    private final ClientReplyQueue.Budget queueBudget;
+    private final ClosingOutlets closing;
+    private final BufferPool pool;
+    private final ClientBacklog.QueryRoom queryRoom =
+        new ClientBacklog.QueryRoom(ClientGatewayConfig.HELD_QUERIES_LENGTH);
     /** Whether the members are known, so that clients can be told. */
     private boolean hasMembers;
     private ConnectCode connectCode = ConnectCode.RECOVERING;
     private int expectedMembers;
     private long nextTickNs;
+    private long streamsTickedNs;
     private boolean isTicking;
     /** Time of the last cycle. A pause of this node does not count as silence of a client. */
     private long nowNs;
@@ -68,14 +78,16 @@ final class ClientConnections implements AutoCloseable
         final GatewayPort port,
         final ClientGatewayConfig config,
         final ClientMessageEncoder encoder,
+        final ClosingOutlets closing,
         final DropCounters drops)
     {
         this.port = port;
+        this.closing = closing;
         this.config = config;
         this.encoder = encoder;
         this.drops = drops;
-        this.budget = new OpenBudget(config.sessionLimit + OPEN_SLACK, OPENS_PER_SECOND, config.roomToOpen);
-        this.queueBudget = new ClientReplyQueue.Budget(config.replyQueuesLength);
+        this.budget = new OpenBudget(config.sessionLimit + OPEN_SLACK, OPENS_PER_SECOND);
+        this.pool = config.replyPool;
         this.tickNs = Math.max(1, config.sessionTimeoutNs / TICKS);
         this.halfOpenTimeNs = Math.min(HALF_OPEN_TIME_NS, config.sessionTimeoutNs / 4);
         this.all = new ArrayList<>(config.sessionLimit);
@@ -132,7 +144,7 @@ final class ClientConnections implements AutoCloseable
         hasMembers = true;
         for (int i = 0; i < all.size(); i++)
         {
-            all.get(i).onMembers();
+            all.get(i).outbox.owe(ClientOutbox.MEMBERS);
             markBusy(all.get(i));
         }
     }
@@ -142,7 +154,8 @@ final class ClientConnections implements AutoCloseable
     {
         for (int i = 0; i < all.size(); i++)
         {
-            all.get(i).onCommandLength();
+            // Only a ConnectReply has the length. A client takes no leader from a repeated one, so a Redirect follows.
+            all.get(i).outbox.owe(ClientOutbox.CONNECT_REPLY | ClientOutbox.REDIRECT);
             markBusy(all.get(i));
         }
     }
@@ -150,10 +163,23 @@ final class ClientConnections implements AutoCloseable
     /**
      * Whether a client is connected, or there is a place for it: a free one, or that of a client that was half-open for
      * too long.
+     *
+     * @param identity null without security.
      */
-    boolean hasPlaceFor(final long clientId)
+    boolean hasPlaceFor(final long clientId, final ClientIdentity identity)
     {
-        return all.size() < config.sessionLimit || null != byId.get(clientId) || null != overdueHalfOpen();
+        return null != byId.get(clientId) || all.size() < placesFor(identity) || null != overdueHalfOpen();
+    }
+
+    /** Some places above the limit are for the first clients of each name, and the last ones for operators. */
+    private int placesFor(final ClientIdentity identity)
+    {
+        return config.sessionLimit + switch (needOf(identity))
+        {
+            case OPERATOR -> ClientGatewayConfig.SPARE_PLACES;
+            case NEWCOMER -> ClientGatewayConfig.SPARE_PLACES / 2;
+            default -> 0;
+        };
     }
 
     /** Something other than a Connect came from a client. */
@@ -174,38 +200,67 @@ final class ClientConnections implements AutoCloseable
     /**
      * Connects a client for which there is a place. Ignores and counts the Connect if too many have come lately; the
      * client repeats it.
+     *
+     * @param channel  that {@link ClientResponseChannel} has accepted.
+     * @param identity null without security.
+     * @return false if the member has no memory for a stream to the client.
      */
-    void connect(
-        final long clientId,
-        final long correlationId,
-        final String channel,
-        final int streamId,
-        final int endpointCount)
+    boolean connect(final ClientRequest request, final String channel, final ClientIdentity identity)
     {
-        ClientConnection connection = byId.get(clientId);
-        final boolean isToBeOpened = null == connection || connection.egress().isLost() ||
-            !connection.egress().isTo(channel, streamId);
-        if (isToBeOpened && (null == connection && !canBeHalfOpen() || !budget.take()))
+        ClientConnection connection = byId.get(request.clientId);
+        if (null == connection || connection.egress().isLost() || !connection.egress().isTo(channel, request.streamId))
         {
-            drops.increment(DropReason.NO_ROOM_TO_ANSWER);
-            refusedCount += null == connection ? 1 : 0;
-            return;
+            if (null == connection && !canBeHalfOpen() || !budget.take())
+            {
+                drops.increment(DropReason.NO_ROOM_TO_ANSWER);
+                refusedCount += null == connection ? 1 : 0;
+                return true;
+            }
+            if (!config.room.take(config.responseTermLength(request.takesParts), needOf(identity)))
+            {
+                return false;
+            }
+            if (null == connection)
+            {
+                makePlace(identity);
+                connection = add(request.clientId, open(request, channel));
+            }
+            else
+            {
+                closing.add(connection.egress());
+                connection.outbox.moveTo(open(request, channel));
+            }
         }
-        if (null == connection)
-        {
-            makePlace();
-            connection = open(clientId, channel, streamId);
-        }
-        else if (isToBeOpened)
-        {
-            connection.egress(port.open(channel, streamId));
-        }
-        connection.onConnect(correlationId, endpointCount);
-        if (hasMembers)
-        {
-            connection.onMembers();
-        }
+        connection.owner = identity;
+        connection.onConnect(request.correlationId, request.endpointCount);
+        connection.outbox.owe(hasMembers ? ClientOutbox.MEMBERS : 0);
         markBusy(connection);
+        return true;
+    }
+
+    private StreamNeed needOf(final ClientIdentity identity)
+    {
+        if (null == identity)
+        {
+            return StreamNeed.CLIENT;
+        }
+        return identity.role().includes(ClientIdentity.Role.ADMIN) ? StreamNeed.OPERATOR :
+            isNewcomer(identity) ? StreamNeed.NEWCOMER : StreamNeed.CLIENT;
+    }
+
+    private boolean isNewcomer(final ClientIdentity identity)
+    {
+        return all.stream().filter(other -> null != other.owner && Caller.areSame(identity, other.owner))
+            .limit(FIRST_CLIENTS_OF_NAME).count() < FIRST_CLIENTS_OF_NAME;
+    }
+
+    private Outlet open(final ClientRequest request, final String channel)
+    {
+        final int streamId = request.streamId;
+        final Outlet first = port.open(channel, streamId);
+        return !request.takesParts ? first : new GrowingOutlet(first, termLength ->
+            config.room.take(termLength, config.terms.least() == termLength ? StreamNeed.CLIENT : StreamNeed.GROWTH) ?
+            port.open(ClientResponseChannel.withTerms(channel, termLength), streamId) : null, config.terms, nowNs);
     }
 
     private boolean canBeHalfOpen()
@@ -213,9 +268,9 @@ final class ClientConnections implements AutoCloseable
         return halfOpen < config.halfOpenLimit || null != overdueHalfOpen();
     }
 
-    private void makePlace()
+    private void makePlace(final ClientIdentity identity)
     {
-        if (all.size() >= config.sessionLimit || halfOpen >= config.halfOpenLimit)
+        if (all.size() >= placesFor(identity) || halfOpen >= config.halfOpenLimit)
         {
             final ClientConnection overdue = overdueHalfOpen();
             Invariant.check(null != overdue, "who has no place is refused", all.size());
@@ -236,12 +291,10 @@ final class ClientConnections implements AutoCloseable
         return null != oldest && nowNs - oldest.sinceNs >= halfOpenTimeNs ? oldest : null;
     }
 
-    private ClientConnection open(final long clientId, final String channel, final int streamId)
+    private ClientConnection add(final long clientId, final Outlet egress)
     {
-        final ClientReplyQueue queue =
-            freeQueues.isEmpty() ? new ClientReplyQueue(config.replyQueueLength, queueBudget) : freeQueues.pop();
-        final ClientConnection connection = new ClientConnection(
-            clientId, port.open(channel, streamId), queue, nowNs);
+        final ClientConnection connection =
+            new ClientConnection(clientId, new ClientOutbox(clientId, egress, encoder, pool, queryRoom), nowNs);
         halfOpen++;
         connection.listIndex = all.size();
         all.add(connection);
@@ -250,20 +303,7 @@ final class ClientConnections implements AutoCloseable
         return connection;
     }
 
-    /** A connection was given a message. Ends the connection if it had no room. */
-    void onAnswered(final ClientConnection connection, final boolean isTaken)
-    {
-        if (!isTaken)
-        {
-            slowCount++;
-            close(connection);
-        }
-        else if (connection.hasWork())
-        {
-            markBusy(connection);
-        }
-    }
-
+    /** A connection may have something to send. */
     void markBusy(final ClientConnection connection)
     {
         if (!connection.isBusy)
@@ -297,16 +337,42 @@ final class ClientConnections implements AutoCloseable
         }
         connection.isClosed = true;
         halfOpen -= connection.isEstablished ? 0 : 1;
-        connection.egress().close();
-        connection.queue.clear();
-        freeQueues.push(connection.queue);
+        connection.outbox.close();
+        closing.add(connection.egress());
     }
 
-    int doWork(final long now)
+    int doWork(final long now, final ClientHandler handler)
     {
         nowNs = now;
+        queryRoom.nowNs = now;
         budget.onCycle(now);
-        return doBusy() + doTick();
+        return pool.doWork(now) + doStreams() + doBusy(handler) + doTick();
+    }
+
+    /** Lets streams grow and shrink. Shows clients that the member lives, if their own KeepAlives have to wait. */
+    private int doStreams()
+    {
+        if (Math.abs(nowNs - streamsTickedNs) < config.terms.tickNs())
+        {
+            return 0;
+        }
+        streamsTickedNs = nowNs;
+        int workCount = 0;
+        for (int i = 0; i < all.size(); i++)
+        {
+            final ClientConnection connection = all.get(i);
+            if (connection.egress() instanceof final GrowingOutlet growing)
+            {
+                workCount += growing.doWork(nowNs);
+            }
+            if (connection.isKeptWaiting)
+            {
+                connection.isKeptWaiting = false;
+                connection.outbox.owe(ClientOutbox.KEEP_ALIVE);
+                markBusy(connection);
+            }
+        }
+        return workCount;
     }
 
     /** Whether a connection has something to send that could not be sent yet. */
@@ -315,7 +381,7 @@ final class ClientConnections implements AutoCloseable
         return !busy.isEmpty();
     }
 
-    private int doBusy()
+    private int doBusy(final ClientHandler handler)
     {
         int workCount = 0;
         for (int i = busy.size() - 1; i >= 0; i--)
@@ -323,14 +389,14 @@ final class ClientConnections implements AutoCloseable
             final ClientConnection connection = busy.get(i);
             if (!connection.isClosed)
             {
-                final int sent = connection.doWork(encoder, codeFor(connection));
-                if (Outlet.LOST == sent)
+                workCount += connection.doWork(codeFor(connection), handler);
+                if (!connection.isClosed && connection.egress().isLost())
                 {
                     onDead(connection);
+                    workCount++;
                 }
-                workCount += Math.abs(sent);
             }
-            if (connection.isClosed || !connection.hasWork())
+            if (connection.isClosed || !connection.outbox.hasWork())
             {
                 connection.isBusy = false;
                 ArrayListUtil.fastUnorderedRemove(busy, i);
@@ -369,9 +435,12 @@ final class ClientConnections implements AutoCloseable
         for (int i = all.size() - 1; i >= 0; i--)
         {
             final ClientConnection connection = all.get(i);
-            if (connection.onTick() > TICKS)
+            connection.onTick();
+            final boolean isSilent = connection.silentTicks() > TICKS;
+            if (isSilent || connection.stalledTicks() > TICKS)
             {
-                timeoutCount++;
+                timeoutCount += isSilent ? 1 : 0;
+                slowCount += isSilent ? 0 : 1;
                 close(connection);
                 workCount++;
             }
@@ -388,6 +457,5 @@ final class ClientConnections implements AutoCloseable
         }
         busy.clear();
         newcomers.clear();
-        freeQueues.clear();
     }
 }

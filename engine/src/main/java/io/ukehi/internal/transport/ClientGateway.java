@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StreamCode;
@@ -13,7 +14,9 @@ import io.ukehi.internal.QueryFailure;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -23,8 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A node's side of the connections to clients, which it reaches through a {@link GatewayPort}.
  * <p>
  * All methods except the constructor belong to the duty-cycle thread, and none blocks. A slow client does not affect
- * others: it has its own queue for replies, and loses its connection when that is full. Commands and replies allocate
- * nothing; connecting does.
+ * others: its {@link ClientOutbox} holds back what it has no room for. A message for which the member has no room stays
+ * in the client's stream. Commands and replies allocate nothing; connecting does.
  * <p>
  * {@link #poll} throws exceptions of a {@link ClientHandler} after the polling has ended in order; otherwise Aeron
  * would pass them to its error handler and continue. The message counts as handled.
@@ -33,6 +36,7 @@ public final class ClientGateway implements AutoCloseable
 {
     private static final int IDS_LENGTH =
         CommandRecordEncoder.BLOCK_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset();
+    private static final long MIN_PATIENCE_NS = 10_000_000_000L;
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final ClientGatewayConfig config;
@@ -42,7 +46,9 @@ public final class ClientGateway implements AutoCloseable
     private final ClientResponders responders;
     private final ClientAdapter adapter;
     private final GatewayPort port;
-    private final GatewayPort.Receiver receiver = this::onMessage;
+    private final ClosingOutlets closing = new ClosingOutlets();
+    private final Arrivals remote;
+    private final Arrivals local;
     private final ClientHandler notBegun = new NotBegunHandler(this);
     /** Null with security off. */
     private final DriverSecurity security;
@@ -61,7 +67,7 @@ public final class ClientGateway implements AutoCloseable
      * Serves the clients of a port.
      *
      * @param port     closed with this gateway.
-     * @param config   settings, which this concludes.
+     * @param config   settings.
      * @param drops    counts dropped messages.
      * @param security of the node's driver, which tells who has sent a message; null for none.
      */
@@ -73,15 +79,17 @@ public final class ClientGateway implements AutoCloseable
     {
         this.port = port;
         this.security = security;
-        this.config = config.conclude();
+        this.config = config;
         this.drops = drops;
         this.maxCommandLength = config.maxCommandLength;
         encoder = new ClientMessageEncoder(
             config.clusterId, config.groupId, config.nodeId, config.maxCommandLength);
         encoder.groupCount = config.groupCount;
-        connections = new ClientConnections(port, config, encoder, drops);
-        responders = new ClientResponders(port, config, encoder, connections, drops);
+        connections = new ClientConnections(port, config, encoder, closing, drops);
+        responders = new ClientResponders(port, config, encoder, connections, closing, drops);
         adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
+        remote = new Arrivals();
+        local = new Arrivals();
     }
 
     /**
@@ -94,7 +102,7 @@ public final class ClientGateway implements AutoCloseable
     public int poll(final ClientHandler to, final int fragmentLimit)
     {
         handler = to;
-        return hasTime ? port.poll(receiver, fragmentLimit) : 0;
+        return hasTime ? port.poll(remote, local, fragmentLimit) : 0;
     }
 
     /**
@@ -106,13 +114,13 @@ public final class ClientGateway implements AutoCloseable
     public int doWork(final long nowNs)
     {
         hasTime = true;
-        return connections.doWork(nowNs) + responders.doWork(nowNs) + port.doWork();
+        return connections.doWork(nowNs, handler) + responders.doWork(nowNs) + closing.doWork(nowNs) +
+            remote.assembler.doWork(nowNs) + local.assembler.doWork(nowNs) + port.doWork(remote, local);
     }
 
     /**
      * Replies to a command with the next {@link #doWork}, which sends all replies of a cycle in as few messages as
-     * possible. Never blocks: replies that the client does not read are queued. If the queue is full, the connection is
-     * closed, and the client does not learn the outcome.
+     * possible. If the connection is full, the gateway later fetches the reply by {@link ClientHandler#keptReply}.
      *
      * @param clientId      that sent the command.
      * @param correlationId of the command.
@@ -136,10 +144,10 @@ public final class ClientGateway implements AutoCloseable
     {
         checkLength(length);
         final ClientConnection client = connectionOf(clientId);
-        if (null != client)
+        if (null != client && (ReplyCode.COMMITTED == code || client.isNews(correlationId, code)))
         {
-            connections.onAnswered(
-                client, client.reply(encoder, correlationId, code, index, token, buffer, offset, length));
+            client.outbox.reply(correlationId, code, index, token, buffer, offset, length);
+            connections.markBusy(client);
         }
         return null != client;
     }
@@ -153,11 +161,38 @@ public final class ClientGateway implements AutoCloseable
     private void checkLength(final int length)
     {
         Invariant.check(length >= 0 && length <= config.maxReplyLength,
-            "a reply is no longer than publications and queues were made for", length, config.maxReplyLength);
+            "a reply is no longer than the member has planned for", length, config.maxReplyLength);
     }
 
     /**
-     * Replies to a query, like {@link #reply}.
+     * Whether a client's connection can take an answer of a length now. If it cannot, the caller passes the query to
+     * {@link #hold}.
+     */
+    public boolean hasRoomForAnswer(final long clientId, final int length)
+    {
+        final ClientConnection client = connections.get(clientId);
+        return null != client && client.outbox.hasRoomForAnswer(length);
+    }
+
+    /** Keeps a query that may be answered, until {@link ClientHandler#onRoomForAnswer}. */
+    public void hold(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final ClientConnection client = connections.get(clientId);
+        if (null != client)
+        {
+            client.outbox.hold(correlationId, consistency, buffer, offset, length);
+            connections.markBusy(client);
+        }
+    }
+
+    /**
+     * Replies to a query. If there is no {@link #hasRoomForAnswer room} for an answer, the client must ask again.
      *
      * @param clientId      that sent the query.
      * @param correlationId of the query.
@@ -185,9 +220,8 @@ public final class ClientGateway implements AutoCloseable
         }
         else if (null != client)
         {
-            client.onQueryEnded();
-            final int headLength = encoder.queryReply(clientId, correlationId, code, index, buffer, offset, length);
-            connections.onAnswered(client, client.offer(encoder, headLength, buffer, offset, length));
+            client.outbox.answer(correlationId, code, index, buffer, offset, length);
+            connections.markBusy(client);
         }
     }
 
@@ -203,7 +237,12 @@ public final class ClientGateway implements AutoCloseable
     public void sessionOpened(
         final long clientId, final long sessionId, final int window, final ConnectCode code, final long timeoutNs)
     {
-        sendEncoded(clientId, encoder.sessionOpened(clientId, sessionId, window, code, timeoutNs));
+        final ClientConnection client = connections.get(clientId);
+        if (null != client)
+        {
+            client.outbox.sessionOpened(with -> with.sessionOpened(clientId, sessionId, window, code, timeoutNs));
+            connections.markBusy(client);
+        }
     }
 
     /**
@@ -217,22 +256,17 @@ public final class ClientGateway implements AutoCloseable
     public void adminReply(
         final long clientId, final long correlationId, final AdminCode code, final String text)
     {
-        sendEncoded(clientId, encoder.adminReply(clientId, correlationId, code, text));
-    }
-
-    /** Sends or queues the message that is in the encoder, if there is such a client. */
-    private void sendEncoded(final long clientId, final int length)
-    {
         final ClientConnection client = connections.get(clientId);
         if (null != client)
         {
-            connections.onAnswered(client, client.offer(encoder, length, NOTHING, 0, 0));
+            client.outbox.adminReply(with -> with.adminReply(clientId, correlationId, code, text));
+            connections.markBusy(client);
         }
     }
 
     /**
-     * Sends a part of a stream, unless replies wait or the client does not keep up. Never queues it, so a slow
-     * subscriber costs nothing. The other parameters are the fields of a StreamData.
+     * Sends a part of a stream, unless replies wait or the client does not keep up. So a slow subscriber costs
+     * nothing. The other parameters are the fields of a StreamData.
      *
      * @param buffer with the source's bytes; ignored if the length is 0.
      * @return {@link Outlet#SENT}, {@link Outlet#LATER}, or {@link Outlet#LOST} if there
@@ -254,13 +288,27 @@ public final class ClientGateway implements AutoCloseable
         {
             return Outlet.LOST;
         }
-        if (!client.isFree())
+        if (!isFree(client))
         {
             return Outlet.LATER;
         }
         final int headLength = encoder.streamData(
             clientId, subscriptionId, sentBefore, position, remaining, code, buffer, offset, length);
-        return client.egress().offer(encoder.buffer(), 0, headLength, buffer, offset, length);
+        final int result = client.outbox.sender().offer(encoder.buffer(), headLength, buffer, offset, length, true);
+        connections.markBusy(client);
+        return result;
+    }
+
+    /** Whether {@link #stream} would send something now. Also true if there is no such client, which that tells. */
+    public boolean hasRoomForStream(final long clientId)
+    {
+        final ClientConnection client = connections.get(clientId);
+        return null == client || isFree(client);
+    }
+
+    private static boolean isFree(final ClientConnection client)
+    {
+        return !client.outbox.hasWork() && client.egress().isConnected();
     }
 
     /** Whether a client is connected. */
@@ -383,7 +431,7 @@ public final class ClientGateway implements AutoCloseable
         return connections.timeoutCount;
     }
 
-    /** Connections ended because their client did not read its replies or no longer listened, since the start. */
+    /** Connections ended because their client read nothing for a session timeout, or no longer listened. */
     public long slowCount()
     {
         return connections.slowCount;
@@ -394,7 +442,9 @@ public final class ClientGateway implements AutoCloseable
     public void close()
     {
         connections.close();
-        CloseHelper.closeAll(responders, port);
+        remote.assembler.clear();
+        local.assembler.clear();
+        CloseHelper.closeAll(responders, closing, port);
     }
 
     /**
@@ -425,7 +475,7 @@ public final class ClientGateway implements AutoCloseable
         final Role needed = switch (request.type)
         {
             case CONNECT, STATUS, QUERY, SUBSCRIBE, KEEP_ALIVE, CLOSE -> Role.READ;
-            case OPEN_SESSION, COMMAND -> Role.WRITE;
+            case OPEN_SESSION, COMMAND, CONFIRM -> Role.WRITE;
             case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
         };
         if (caller.may(needed))
@@ -442,46 +492,58 @@ public final class ClientGateway implements AutoCloseable
         return false;
     }
 
-    /** Returns false if the same message must be offered again. Commands that were taken are then repetitions. */
-    private boolean onMessage(final Caller sender, final DirectBuffer buffer, final int offset, final int length)
+    /** Returns false if the same message must be offered again. */
+    private boolean onMessage(final ClientRequest request)
     {
-        caller = sender;
-        final ClientRequest request = adapter.read(buffer, offset, length);
-        if (null != security && null != request && !isAllowed(request))
-        {
-            drops.increment(DropReason.NOT_ALLOWED);
-            return true;
-        }
-        final ClientConnection client = null == request ? null : senderOf(request);
+        final ClientConnection client = senderOf(request);
         if (null == client)
         {
             return true;
         }
         final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
-        if (ClientRequest.Type.COMMAND != request.type)
+        final boolean isTaken = ClientRequest.Type.COMMAND == request.type ?
+            onCommands(client, to, request) : onRequest(client, to, request);
+        client.isKeptWaiting |= !isTaken;
+        client.isHeld = !isTaken;
+        return isTaken;
+    }
+
+    private boolean onCommands(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    {
+        while (!client.isClosed && adapter.nextCommand())
         {
-            return onRequest(client, to, request);
-        }
-        // A client that does not read its replies may lose its connection in the middle of a message.
-        while (client == connections.get(request.clientId) && adapter.nextCommand())
-        {
-            final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
-                ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
-            if (ClientHandler.COMMAND_LATER == code)
+            if (request.correlationId >= client.waitingSequence)
             {
-                return false;
-            }
-            if (null != code)
-            {
-                reject(request.clientId, request.correlationId, code);
+                final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
+                    ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
+                client.waitingSequence = ClientHandler.COMMAND_LATER == code ? request.correlationId : 0;
+                if (ClientHandler.COMMAND_LATER == code)
+                {
+                    return false;
+                }
+                if (null == code)
+                {
+                    client.onTaken();
+                }
+                else
+                {
+                    reject(request.clientId, request.correlationId, code);
+                }
             }
         }
+        client.waitingSequence = 0;
         return true;
     }
 
-    /** The connection of a request; null if it needs none and was handled here, or if it has none. */
+    /** The connection of a request; null if it needs none and was handled here, or if it has none or is not allowed. */
     private ClientConnection senderOf(final ClientRequest request)
     {
+        caller = port.caller();
+        if (null != security && !isAllowed(request))
+        {
+            drops.increment(DropReason.NOT_ALLOWED);
+            return null;
+        }
         if (ClientRequest.Type.CONNECT == request.type || ClientRequest.Type.STATUS == request.type)
         {
             onStranger(request);
@@ -501,7 +563,14 @@ public final class ClientGateway implements AutoCloseable
     {
         switch (request.type)
         {
-            case QUERY -> onQuery(client, to, request);
+            case QUERY ->
+            {
+                return onQuery(client, to, request);
+            }
+            case CONFIRM ->
+            {
+                return to.onConfirm(request.clientId, request.sessionId, request.correlationId);
+            }
             case ADMIN -> to.onAdmin(request);
             case SUBSCRIBE -> to.onSubscribe(request);
             case OPEN_SESSION ->
@@ -525,21 +594,27 @@ public final class ClientGateway implements AutoCloseable
             }
             default ->
             {
-                client.onKeepAlive();
+                client.outbox.owe(ClientOutbox.KEEP_ALIVE);
                 connections.markBusy(client);
             }
         }
         return true;
     }
 
-    private void onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
+    private boolean onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
     {
-        final boolean isGreedy = client.onQuery(query.version) > ClientGatewayConfig.QUERY_LIMIT;
-        final QueryCode code = isGreedy ? QueryCode.REJECTED_BACK_PRESSURED : to.onQuery(query);
+        final QueryCode code = client.outbox.queryCount >= ClientGatewayConfig.QUERY_LIMIT ?
+            QueryCode.REJECTED_BACK_PRESSURED : null == query.buffer ? QueryCode.REJECTED_TOO_LARGE : to.onQuery(query);
+        if (QueryCode.REJECTED_BACK_PRESSURED == code)
+        {
+            return false;
+        }
+        client.onQuery(query.version);
         if (QueryCode.ANSWERED != code)
         {
             queryReply(query.clientId, query.correlationId, code, 0, NOTHING, 0, 0);
         }
+        return true;
     }
 
     /** The channel on which only the caller can read answers; null if there is none. */
@@ -556,33 +631,86 @@ public final class ClientGateway implements AutoCloseable
     /** Handles a message that names the channel for its answer, because its client may have no connection. */
     private void onStranger(final ClientRequest request)
     {
-        final boolean isConnect = ClientRequest.Type.CONNECT == request.type;
-        final boolean hasPlace = isConnect && connections.hasPlaceFor(request.clientId);
         final String channel = forCaller(ClientResponseChannel.accept(
-            request.channel, request.streamId, config.ingressStreamId,
-            hasPlace ? config.responseTermLength() : ClientGatewayConfig.STRANGER_TERM_LENGTH));
+            request.channel, request.streamId, config.ingressStreamId, config.terms.least()));
+        final ClientIdentity identity = null == caller ? null : caller.identity();
         if (null == channel)
         {
             drops.increment(DropReason.REFUSED_CHANNEL);
         }
-        else if (hasPlace)
+        else if (ClientRequest.Type.STATUS == request.type)
         {
-            connections.connect(
-                request.clientId, request.correlationId, channel, request.streamId, request.endpointCount);
-            final ClientConnection client = connections.get(request.clientId);
-            if (null != caller && null != client)
-            {
-                client.owner = caller.identity();
-            }
+            responders.onStatusRequest(handler, request.clientId, request.correlationId, channel, request.streamId);
         }
-        else if (isConnect)
+        else if (!connections.hasPlaceFor(request.clientId, identity) || !connections.connect(
+            request, ClientResponseChannel.withTerms(channel, config.responseTermLength(request.takesParts)), identity))
         {
             connections.onRefused();
             responders.onSessionLimit(request.clientId, request.correlationId, channel, request.streamId);
         }
-        else
+    }
+
+    /** Passes fragments to the assembler, and its messages to this gateway. */
+    private final class Arrivals implements GatewayPort.Receiver, MessageAssembler.Receiver
+    {
+        private final MessageAssembler assembler = new MessageAssembler(
+            this, port::hasImage, config.requestPool, config.maxRequestLength(),
+            Math.max(MIN_PATIENCE_NS, config.sessionTimeoutNs));
+
+        @Override
+        public boolean onFragment(
+            final int image,
+            final int flags,
+            final int messageLength,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length)
         {
-            responders.onStatusRequest(handler, request.clientId, request.correlationId, channel, request.streamId);
+            return assembler.onFragment(image, flags, messageLength, buffer, offset, length);
+        }
+
+        @Override
+        public void onImageLost(final int image)
+        {
+            // A connection outlives the stream by which its client sends.
+            assembler.onImageLost(image, connection -> {});
+        }
+
+        @Override
+        public boolean onMessage(
+            final int connection, final DirectBuffer buffer, final int offset, final int length, final boolean isAgain)
+        {
+            final ClientRequest request = adapter.read(buffer, offset, length, isAgain);
+            return null == request || ClientGateway.this.onMessage(request);
+        }
+
+        @Override
+        public void onUnfinished(final int connection, final DirectBuffer head)
+        {
+            final ClientRequest request = adapter.readHead(head);
+            final ClientConnection client = null == request ? null : senderOf(request);
+            if (null != client)
+            {
+                client.isKeptWaiting = true;
+            }
+        }
+
+        @Override
+        public boolean onTooLong(final DirectBuffer head)
+        {
+            final ClientRequest request = adapter.readHead(head);
+            if (null == request)
+            {
+                drops.increment(DropReason.MALFORMED);
+                return true;
+            }
+            final ClientConnection client = senderOf(request);
+            if (null != client && ClientRequest.Type.COMMAND == request.type)
+            {
+                reject(request.clientId, request.correlationId, ReplyCode.REJECTED_TOO_LARGE);
+                return true;
+            }
+            return null == client || onQuery(client, handler, request.payload(null, 0, 0));
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.ukehi.internal.transport;
 
-import java.util.function.BooleanSupplier;
+import io.ukehi.internal.aeron.Envelope;
+import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.TermLengths;
 import org.agrona.BitUtil;
 
 /**
@@ -9,18 +12,20 @@ import org.agrona.BitUtil;
 public final class ClientGatewayConfig
 {
     /** Stream of the UDP ingress; that of the IPC ingress is this and the node's id. */
-    public static final int INGRESS_STREAM_ID = 100;
+    public static final int INGRESS_STREAM_ID = GroupStreams.CLIENTS;
 
     /** Greatest number of waiting queries of one client, so that there is room for others. */
     public static final int QUERY_LIMIT = 256;
 
+    /** Places above the limit of clients: for operators, and half of them also for the first clients of each name. */
+    public static final int SPARE_PLACES = 8;
+
+    /** Heap for the queries that wait for room in their connections, of all clients and of one. */
+    public static final int HELD_QUERIES_LENGTH = 2 * 1024 * 1024;
+    static final int HELD_QUERIES_LENGTH_OF_CLIENT = 256 * 1024;
+
     private static final int MESSAGES_PER_TERM = 8;
     private static final int MIN_TERM_LENGTH = 256 * 1024;
-
-    /** Term length of publications to clients without a connection: an answer has less than a KiB. */
-    static final int STRANGER_TERM_LENGTH = 64 * 1024;
-
-    private static final int MIN_REPLY_QUEUE_LENGTH = 64 * 1024;
 
     /** Identity of the cluster, and the Raft group within it. */
     public final long clusterId;
@@ -49,22 +54,19 @@ public final class ClientGatewayConfig
      */
     public int halfOpenLimit = 16;
     /** Tells before each new publication to a client whether the process has room for it. */
-    public BooleanSupplier roomToOpen = () -> true;
+    public StreamRoom room = (termLength, need) -> true;
+
+    /** Of the publications to clients that take messages in parts. */
+    public TermLengths terms = TermLengths.DEFAULT;
 
     /** Longest command: the user's bytes without the record's header. */
     public int maxCommandLength = 1024 * 1024;
-    /**
-     * Longest reply of the state machine. Each publication to a client has up to three terms of eight times that
-     * length, rounded up to a power of two. With 1 MiB that is up to 48 MiB for each client, with 64 KiB up to 3 MiB.
-     */
+    /** Longest reply of the state machine. */
     public int maxReplyLength = 1024 * 1024;
-    /**
-     * Most memory for unread replies of one client; at least one longest reply. 0 means 64 KiB or one longest reply,
-     * if that is more.
-     */
-    public int replyQueueLength;
-    /** Most memory for unread replies of all clients together; at least that of four. */
-    public long replyQueuesLength = Long.MAX_VALUE;
+
+    /** Lend the heap for long messages from clients, and to them. They outlive a gateway that is opened again. */
+    public BufferPool requestPool = new BufferPool(Long.MAX_VALUE);
+    public BufferPool replyPool = new BufferPool(Long.MAX_VALUE);
 
     public ClientGatewayConfig(final long clusterId, final int groupId, final int nodeId)
     {
@@ -73,25 +75,22 @@ public final class ClientGatewayConfig
         this.nodeId = nodeId;
     }
 
-    /** Term length of the publications to clients. */
-    int responseTermLength()
+    /** Term length of a new publication to a client. One that takes no parts needs room for eight longest replies. */
+    public int responseTermLength(final boolean takesParts)
     {
-        return BitUtil.findNextPositivePowerOfTwo(
+        return takesParts ? terms.least() : BitUtil.findNextPositivePowerOfTwo(
             Math.max(MIN_TERM_LENGTH, maxReplyMessageLength() * MESSAGES_PER_TERM));
     }
 
-    private int maxReplyMessageLength()
+    /** Longest message from a client that the member assembles. */
+    public int maxRequestLength()
     {
-        return ClientMessageEncoder.MAX_OVERHEAD_LENGTH + maxReplyLength;
+        return ClientAdapter.COMMAND_OVERHEAD_LENGTH + Math.max(maxCommandLength, Envelope.MAX_QUERY_LENGTH);
     }
 
-    /** Computes the length of reply queues, which hold at least one longest reply. */
-    public ClientGatewayConfig conclude()
+    /** Longest message to a client. */
+    public int maxReplyMessageLength()
     {
-        final int longestRecord = ClientReplyQueue.recordLength(maxReplyMessageLength());
-        replyQueueLength = BitUtil.align(
-            Math.max(longestRecord, 0 == replyQueueLength ? MIN_REPLY_QUEUE_LENGTH : replyQueueLength), Long.BYTES);
-        replyQueuesLength = Math.max(replyQueuesLength, 4L * replyQueueLength);
-        return this;
+        return ClientMessageEncoder.MAX_OVERHEAD_LENGTH + maxReplyLength;
     }
 }

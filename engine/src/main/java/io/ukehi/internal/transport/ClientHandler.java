@@ -1,10 +1,12 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.statemachine.ClientIdentity;
+import org.agrona.DirectBuffer;
 
 /**
  * Handles requests of connected clients. Called by the duty-cycle thread from within {@link ClientGateway}. The objects
@@ -29,9 +31,22 @@ public interface ClientHandler
     /**
      * Handles a query. The answer goes through {@link ClientGateway#queryReply}, now or later.
      *
-     * @return {@link QueryCode#ANSWERED} if the query was accepted, or the code with which the gateway answers at once.
+     * @return {@link QueryCode#ANSWERED} if the query was accepted; {@link QueryCode#REJECTED_BACK_PRESSURED} if a
+     *         later cycle is to offer it again; or the code with which the gateway answers at once.
      */
     QueryCode onQuery(ClientRequest query);
+
+    /** A connection has room for the answer to a query that was given to {@link ClientGateway#hold}. */
+    void onRoomForAnswer(long clientId, long correlationId, Consistency consistency, DirectBuffer query);
+
+    /** The reply to a command of a client; null if its session no longer keeps it. */
+    KeptReply keptReply(long clientId, long sequence);
+
+    /** A client has all replies of its session below a number. Returns false to be called again later. */
+    default boolean onConfirm(final long clientId, final long sessionId, final long firstUnanswered)
+    {
+        return true;
+    }
 
     /** Handles an operator's request. The answer goes through {@link ClientGateway#adminReply}, now or later. */
     default void onAdmin(final ClientRequest request)

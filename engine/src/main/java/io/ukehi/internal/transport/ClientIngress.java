@@ -1,13 +1,14 @@
 package io.ukehi.internal.transport;
 
 import io.aeron.Aeron;
-import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
+import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.BrokenStreams;
+import io.ukehi.internal.connection.MessageAssembler;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.CloseHelper;
@@ -21,40 +22,20 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
  */
 final class ClientIngress implements AutoCloseable
 {
-    /** Receives complete messages. {@link #poll} throws its exceptions. */
-    interface MessageHandler
-    {
-        /** @return as {@link ControlledFragmentHandler#onFragment}. */
-        Action onMessage(DirectBuffer buffer, int offset, int length);
-    }
-
     /** A smaller share would not be worth the switch to another client. */
     private static final int MIN_SHARE = 4;
 
-    /** A client keeps the memory in which its message was assembled only within its share of this many bytes. */
-    private static final int KEPT_LENGTH = 4 * 1024 * 1024;
-
-    private final MessageHandler handler;
-    private final int maxMessageLength;
-    private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
     private final ManyToOneConcurrentLinkedQueue<Image> goneImages = new ManyToOneConcurrentLinkedQueue<>();
     private final ControlledFragmentHandler fragments = this::onFragment;
     private final Set<Image> rejected = new HashSet<>();
     private final Subscription subscription;
+    private GatewayPort.Receiver receiver;
     private Throwable failure;
     private int turn;
     private Image image;
 
-    /** @param maxMessageLength in bytes. The memory of a longer message is freed at once. */
-    ClientIngress(
-        final Aeron aeron,
-        final String channel,
-        final int streamId,
-        final MessageHandler handler,
-        final int maxMessageLength)
+    ClientIngress(final Aeron aeron, final String channel, final int streamId)
     {
-        this.handler = handler;
-        this.maxMessageLength = maxMessageLength;
         subscription = aeron.addSubscription(channel, streamId, null, goneImages::offer);
     }
 
@@ -65,8 +46,9 @@ final class ClientIngress implements AutoCloseable
      * @param limit most fragments.
      * @return fragments read.
      */
-    int poll(final int limit)
+    int poll(final GatewayPort.Receiver to, final int limit)
     {
+        receiver = to;
         final int images = subscription.imageCount();
         if (0 == images)
         {
@@ -106,18 +88,33 @@ final class ClientIngress implements AutoCloseable
         }
     }
 
-    /** The image of the message that is being handled. */
+    /** The image of the fragment that is being handled. */
     Image image()
     {
         return image;
     }
 
-    /** The assembler goes by the session in a fragment's header, where a client can write that of another. */
+    boolean hasImage(final int sessionId)
+    {
+        return null != subscription.imageBySessionId(sessionId);
+    }
+
+    /** A client can write any session id into a fragment's header, so only that of the image counts. */
     private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
     {
         buffer.boundsCheck(offset, length);
-        return header.sessionId() == image.sessionId() ?
-            assembler.onFragment(buffer, offset, length, header) : Action.CONTINUE;
+        try
+        {
+            final int flags = header.flags() & MessageAssembler.WHOLE;
+            final int messageLength = MessageAssembler.FIRST == flags ? AsyncPublication.messageLengthOf(header) : 0;
+            return receiver.onFragment(image.sessionId(), flags, messageLength, buffer, offset, length) ?
+                Action.CONTINUE : Action.ABORT;
+        }
+        catch (final Throwable thrown)
+        {
+            failure = thrown;
+            return Action.BREAK;
+        }
     }
 
     private void rethrow()
@@ -130,38 +127,15 @@ final class ClientIngress implements AutoCloseable
         }
     }
 
-    private Action onMessage(final DirectBuffer buffer, final int offset, final int length, final Header header)
-    {
-        if (length > maxMessageLength)
-        {
-            // The message is read to its end, so that its sender gets an answer. Its memory is freed.
-            assembler.freeSessionBuffer(header.sessionId());
-        }
-        try
-        {
-            final Action action = handler.onMessage(buffer, offset, length);
-            if (Action.ABORT != action && (long)length * subscription.imageCount() > KEPT_LENGTH)
-            {
-                assembler.freeSessionBuffer(header.sessionId());
-            }
-            return action;
-        }
-        catch (final Throwable thrown)
-        {
-            failure = thrown;
-            return Action.BREAK;
-        }
-    }
-
-    /** Frees the memory of incomplete messages whose senders have gone. Returns their number. */
-    int doWork()
+    /** Reports the images that have ended. Returns their number. */
+    int doWork(final GatewayPort.Receiver to)
     {
         int workCount = 0;
         Image gone;
         while (null != (gone = goneImages.poll()))
         {
             rejected.remove(gone);
-            assembler.freeSessionBuffer(gone.sessionId());
+            to.onImageLost(gone.sessionId());
             workCount++;
         }
         return workCount;

@@ -123,7 +123,8 @@ public final class ClientMessageEncoder
             .code(code)
             .identity(identity)
             .groupCount(groupCount)
-            .foreignMembers(foreignMembers);
+            .foreignMembers(foreignMembers)
+            .takesParts((short)1);
         return sealed(ConnectReplyEncoder.BLOCK_LENGTH);
     }
 

@@ -14,10 +14,10 @@ public final class ClientRequest
     /** What a client wants. */
     public enum Type
     {
-        /** {@link #correlationId}, {@link #channel}, {@link #streamId} and {@link #endpointCount}. */
+        /** {@link #correlationId}, {@link #channel}, {@link #streamId}, and the two fields after that. */
         CONNECT,
 
-        /** The same, without the last. */
+        /** {@link #correlationId}, {@link #channel} and {@link #streamId}. */
         STATUS,
 
         /**
@@ -42,6 +42,8 @@ public final class ClientRequest
          */
         SUBSCRIBE,
 
+        /** {@link #sessionId}, and in {@link #correlationId} the lowest number whose reply the client lacks. */
+        CONFIRM,
         /** A session. */
         OPEN_SESSION,
 
@@ -56,6 +58,7 @@ public final class ClientRequest
     /** Names the client at every node. */
     public long clientId;
     public long correlationId;
+    public long sessionId;
     public DirectBuffer buffer;
     public int offset;
     public int length;
@@ -81,6 +84,8 @@ public final class ClientRequest
     public int streamId;
     /** Number of members in the client's settings; 0 if it does not say. */
     public int endpointCount;
+    /** Whether the client takes messages in parts, and Handover. */
+    public boolean takesParts;
 
     ClientRequest payload(final DirectBuffer newBuffer, final int newOffset, final int newLength)
     {

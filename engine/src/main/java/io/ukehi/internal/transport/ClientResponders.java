@@ -2,8 +2,8 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.aeron.Outlet;
-import org.agrona.CloseHelper;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.StreamNeed;
 
 /**
  * Answers clients without a connection: status requests, and Connects that exceed the session limit.
@@ -27,9 +27,12 @@ final class ClientResponders implements AutoCloseable
     private final ClientMessageEncoder encoder;
     private final ClientConnections connections;
     private final DropCounters drops;
+    private final ClosingOutlets closing;
+    private final StreamRoom room;
     private final OpenBudget budget;
     private final Slot[] slots;
     private final long timeoutNs;
+    private final int termLength;
     private ClientHandler handler;
     private long nowNs;
 
@@ -49,6 +52,7 @@ final class ClientResponders implements AutoCloseable
         final ClientGatewayConfig config,
         final ClientMessageEncoder encoder,
         final ClientConnections connections,
+        final ClosingOutlets closing,
         final DropCounters drops)
     {
         this.port = port;
@@ -56,8 +60,10 @@ final class ClientResponders implements AutoCloseable
         this.connections = connections;
         this.drops = drops;
         this.timeoutNs = config.sessionTimeoutNs;
-        this.budget = new OpenBudget(
-            OPENS_PER_SLOT * config.statusChannelLimit, OPENS_PER_SECOND, config.roomToOpen);
+        this.closing = closing;
+        this.room = config.room;
+        this.termLength = config.terms.least();
+        this.budget = new OpenBudget(OPENS_PER_SLOT * config.statusChannelLimit, OPENS_PER_SECOND);
         this.slots = new Slot[config.statusChannelLimit];
         for (int i = 0; i < slots.length; i++)
         {
@@ -116,11 +122,11 @@ final class ClientResponders implements AutoCloseable
                 unused = slot;
             }
         }
-        if (null == unused || !budget.take())
+        if (null == unused || !budget.take() || !room.take(termLength, StreamNeed.NEWCOMER))
         {
             return null;
         }
-        CloseHelper.close(unused.egress);
+        closing.add(unused.egress);
         unused.egress = port.open(channel, streamId);
         return unused;
     }
@@ -194,9 +200,9 @@ final class ClientResponders implements AutoCloseable
         return workCount;
     }
 
-    private static void free(final Slot slot)
+    private void free(final Slot slot)
     {
-        CloseHelper.close(slot.egress);
+        closing.add(slot.egress);
         slot.egress = null;
         slot.question = NOTHING;
     }

@@ -76,6 +76,12 @@ final class ClientResponseChannel
             null : "aeron:udp?endpoint=" + endpoint + "|" + tail;
     }
 
+    /** An accepted channel with another term length. */
+    static String withTerms(final String channel, final int termLength)
+    {
+        return channel.replaceFirst("term-length=[0-9]+", "term-length=" + termLength);
+    }
+
     private static ChannelUri parse(final String text)
     {
         if (text.length() > MAX_LENGTH)

@@ -1,7 +1,8 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.internal.aeron.Caller;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.Outlet;
 import org.agrona.DirectBuffer;
 
 /**
@@ -10,26 +11,34 @@ import org.agrona.DirectBuffer;
  */
 public interface GatewayPort extends AutoCloseable
 {
-    /** Takes the messages of clients. {@link #poll} throws its exceptions. */
+    /** Takes what clients send. {@link #poll} throws its exceptions. */
     interface Receiver
     {
         /**
-         * Handles a whole message.
-         *
-         * @param caller who has sent it; null with security off.
-         * @return false if there is no room for it now. A later poll offers it again, before the sender's next one.
+         * As {@link MessageAssembler#onFragment}. A later poll offers a fragment again before the sender's next one.
          */
-        boolean onMessage(Caller caller, DirectBuffer buffer, int offset, int length);
+        boolean onFragment(int image, int flags, int messageLength, DirectBuffer buffer, int offset, int length);
+
+        void onImageLost(int image);
     }
 
     /** Starts to open a connection to a client. */
     Outlet open(String channel, int streamId);
 
-    /** Reads from all clients in turn, at most so many fragments. Returns their number. */
-    int poll(Receiver receiver, int fragmentLimit);
+    /**
+     * Reads from all clients in turn, at most so many fragments. Returns their number.
+     *
+     * @param local gets the images of clients on the same media driver, whose numbers a remote client may choose too.
+     */
+    int poll(Receiver remote, Receiver local, int fragmentLimit);
 
-    /** Frees what belonged to clients that have gone. Returns work done. */
-    int doWork();
+    /** Who has sent the fragment that the receiver is given; null with security off. */
+    Caller caller();
+
+    boolean hasImage(int image);
+
+    /** Reports the images that have ended. Returns their number. */
+    int doWork(Receiver remote, Receiver local);
 
     @Override
     void close();

@@ -8,6 +8,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.aeron.status.ChannelEndpointStatus;
 import io.ukehi.internal.Invariant;
+import io.ukehi.internal.connection.TermLengths;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -63,6 +64,17 @@ final class InboundStream implements AutoCloseable
     boolean isOpen()
     {
         return null != subscription && !subscription.isClosed();
+    }
+
+    /** Bytes of shared memory that its images take. The node's thread runs the conductor, which changes them. */
+    long length()
+    {
+        long length = 0;
+        for (int i = 0; null != subscription && i < subscription.imageCount(); i++)
+        {
+            length += TermLengths.streamLength(subscription.imageAtIndex(i).termBufferLength());
+        }
+        return length;
     }
 
     /**

@@ -2,10 +2,12 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.statemachine.ClientIdentity;
+import org.agrona.DirectBuffer;
 
 /**
  * Refuses the requests of a client whose settings name more members than would begin a cluster here. Such a client
@@ -24,6 +26,19 @@ record NotBegunHandler(ClientGateway gateway) implements ClientHandler
     public QueryCode onQuery(final ClientRequest query)
     {
         return QueryCode.REJECTED_NO_LEADER;
+    }
+
+    @Override
+    public void onRoomForAnswer(
+        final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+    {
+        throw new IllegalStateException("only the node itself holds queries");
+    }
+
+    @Override
+    public KeptReply keptReply(final long clientId, final long sequence)
+    {
+        return null;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ukehi.internal.transport;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Limits the publications that clients can make a node open: many at once, as when all clients connect to a new leader,
@@ -14,20 +13,17 @@ final class OpenBudget
 {
     private final int burst;
     private final long intervalNs;
-    private final BooleanSupplier room;
     private int left;
     private long grantedNs;
 
     /**
      * @param burst          publications that may be opened at once, 1 or more.
      * @param opensPerSecond publications a second, once those are opened.
-     * @param room           whether the process has room for one more.
      */
-    OpenBudget(final int burst, final int opensPerSecond, final BooleanSupplier room)
+    OpenBudget(final int burst, final int opensPerSecond)
     {
         this.burst = burst;
         this.intervalNs = TimeUnit.SECONDS.toNanos(1) / opensPerSecond;
-        this.room = room;
         left = burst;
     }
 
@@ -50,7 +46,7 @@ final class OpenBudget
     /** Whether another publication may be opened now. If so, it counts as opened. */
     boolean take()
     {
-        if (0 == left || !room.getAsBoolean())
+        if (0 == left)
         {
             return false;
         }

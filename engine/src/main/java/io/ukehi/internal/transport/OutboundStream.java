@@ -3,7 +3,8 @@ package io.ukehi.internal.transport;
 import io.aeron.Aeron;
 import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.aeron.AsyncPublication;
-import io.ukehi.internal.aeron.Outlet;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.connection.TermLengths;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -51,6 +52,12 @@ final class OutboundStream implements AutoCloseable
     boolean isConnected()
     {
         return null != publication && publication.isConnected();
+    }
+
+    /** Bytes of shared memory that it takes. */
+    long length()
+    {
+        return null == publication || !publication.isReady() ? 0 : TermLengths.streamLength(publication.termLength());
     }
 
     /** See {@link PeerLink#offer}. */

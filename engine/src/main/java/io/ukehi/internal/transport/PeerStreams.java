@@ -36,6 +36,12 @@ final class PeerStreams implements AutoCloseable
         return endpoint.memberId();
     }
 
+    /** Bytes of shared memory that the streams to the peer take. */
+    long length()
+    {
+        return control.length() + bulk.length() + (null == elsewhere ? 0 : elsewhere.length());
+    }
+
     PeerStreams elsewhere()
     {
         return elsewhere;

@@ -1,7 +1,5 @@
 package io.ukehi.internal.transport;
 
-import io.ukehi.codecs.client.MessageHeaderDecoder;
-import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.internal.Stage;
 import org.agrona.DirectBuffer;
@@ -12,16 +10,11 @@ import org.agrona.DirectBuffer;
  */
 final class ReplyStages
 {
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ReplyRecordDecoder record = new ReplyRecordDecoder();
 
-    /** Before any message to the client is passed to its publication. */
+    /** Before a Reply is passed to its publication. */
     void onSend(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (ReplyDecoder.TEMPLATE_ID != header.wrap(buffer, offset).templateId())
-        {
-            return;
-        }
         final int end = offset + length;
         int at = offset + ClientMessageEncoder.REPLY_HEAD_LENGTH;
         while (at < end)

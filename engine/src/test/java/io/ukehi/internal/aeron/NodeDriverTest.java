@@ -107,7 +107,8 @@ class NodeDriverTest
         final DriverSettings settings = new DriverSettings(
             1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing);
         shared = isShared ?
-            new SharedDriver(settings, 2, 0, false, null, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) : null;
+            new SharedDriver(settings, 2, 0, false, null, null, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) :
+            null;
         open(settings);
         isFailing = true;
         final NetworkException thrown = assertThrows(

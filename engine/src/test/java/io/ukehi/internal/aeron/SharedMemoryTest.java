@@ -32,8 +32,8 @@ class SharedMemoryTest
         final String length = System.clearProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME);
         try
         {
-            assertEquals(1 << 20, SharedMemory.limit(new MediaDriver.Context(), 128).counterValuesBufferLength());
-            assertEquals(4 << 20, SharedMemory.limit(new MediaDriver.Context(), 1500).counterValuesBufferLength());
+            assertEquals(2 << 20, SharedMemory.limit(new MediaDriver.Context(), 128).counterValuesBufferLength());
+            assertEquals(4 << 20, SharedMemory.limit(new MediaDriver.Context(), 500).counterValuesBufferLength());
             assertEquals(8 << 20, SharedMemory.limit(new MediaDriver.Context(), 65_536).counterValuesBufferLength());
         }
         finally

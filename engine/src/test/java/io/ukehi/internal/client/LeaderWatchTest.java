@@ -1,5 +1,6 @@
 package io.ukehi.internal.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,6 +41,19 @@ class LeaderWatchTest
         assertTrue(watch.isDue(490));
         assertFalse(watch.isLost(700));
         assertTrue(watch.isLost(790));
+    }
+
+    @Test
+    void shouldGiveASignOfLifeOnceASecondWhileItOnlyListens()
+    {
+        int count = 0;
+        for (long nowNs = 0; nowNs <= 10_000_000_000L; nowNs += 100_000_000L)
+        {
+            watch.onHeard();
+            count += watch.isDue(nowNs) ? 1 : 0;
+            assertFalse(watch.isLost(nowNs));
+        }
+        assertEquals(10, count);
     }
 
     @Test

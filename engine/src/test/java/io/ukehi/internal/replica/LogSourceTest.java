@@ -7,6 +7,7 @@ import io.ukehi.codecs.client.LogRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.connection.BufferPool;
 import io.ukehi.internal.raft.EntryType;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,8 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
 
     private void subscribe(final long from)
     {
-        streams = new Streams(this).source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000)));
+        streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
+            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1_000_000)));
         streams.onSubscribe(1, 1, SourceKind.LOG, from, 1_000_000, NOTHING, 0, 0);
     }
 
@@ -114,7 +116,8 @@ class LogSourceTest extends ReplicaHarness implements StreamSink
         hardState.store(1, 0);
         start(1, older);
         lead(1);
-        streams = new Streams(this).source(SourceKind.LOG, new LogSource(replica, new ReadRate(1)));
+        streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
+            .source(SourceKind.LOG, new LogSource(replica, new ReadRate(1)));
         streams.onSubscribe(1, 1, SourceKind.LOG, 1, Long.MAX_VALUE, NOTHING, 0, 0);
         for (int i = 0; i < 100; i++)
         {

@@ -10,6 +10,7 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.connection.BufferPool;
 import io.ukehi.push.MessagesMissedException;
 import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
@@ -120,7 +121,8 @@ class PushStreamTest extends PushHarness implements StreamSink
     /** Another node, or another life of this one: it knows no subscriptions. */
     private void reconnect()
     {
-        streams = new Streams(this).source(SourceKind.PUSH, new PushSource(replica));
+        streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
+            .source(SourceKind.PUSH, new PushSource(replica));
         messages.clear();
         connects++;
     }
@@ -286,7 +288,7 @@ class PushStreamTest extends PushHarness implements StreamSink
             {
                 return true;
             }
-        }).source(SourceKind.PUSH, new PushSource(replica));
+        }, new BufferPool(Long.MAX_VALUE)).source(SourceKind.PUSH, new PushSource(replica));
         refusing.onSubscribe(1, 1, SourceKind.PUSH, 0, 100, bytes, 0, 15);
         refusing.onSubscribe(1, 2, SourceKind.PUSH, 0, 100, bytes, 0, 20);
         bytes.putInt(0, 2);

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.connection.BufferPool;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;
@@ -35,7 +38,11 @@ import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -131,6 +138,47 @@ class ReplicaSnapshotTest
             cycle();
         }
         assertEquals(wal.lastIndex(), replica.appliedIndex());
+    }
+
+    @Test
+    void shouldGiveThePlaceOfAStalledReaderOfTheSnapshotToAnother()
+    {
+        start();
+        lead();
+        put(150);
+        final Set<Long> refused = new HashSet<>();
+        final Streams streams = new Streams(new StreamSink()
+        {
+            @Override
+            public int send(
+                final long clientId, final long subscriptionId, final long sentBefore, final long position,
+                final int remaining, final StreamCode code, final DirectBuffer buffer, final int offset,
+                final int length)
+            {
+                refused.add(StreamCode.TOO_MANY == code ? clientId : 0);
+                return SENT;
+            }
+
+            @Override
+            public boolean isConnected(final long clientId)
+            {
+                return true;
+            }
+        }, new BufferPool(Long.MAX_VALUE));
+        streams.source(SourceKind.SNAPSHOT, new BackupStream(replica, new ReadRate(1 << 30)));
+        final LongConsumer subscribe = clientId ->
+        {
+            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, 0, new UnsafeBuffer(), 0, 0);
+            streams.doWork(nowNs);
+        };
+        LongStream.rangeClosed(1, BackupStream.LIMIT + 1).forEach(subscribe);
+        assertEquals(BackupStream.LIMIT, streams.count());
+
+        nowNs += BackupStream.PATIENCE_NS;
+        streams.doWork(nowNs);
+        assertEquals(BackupStream.LIMIT, streams.count(), "nobody wants a place");
+        LongStream.of(98, 99).forEach(subscribe);
+        assertTrue(refused.contains(1L) && !refused.contains(99L), refused::toString);
     }
 
     private long segments()

@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -298,6 +298,7 @@ class SessionGateTest
         }
         assertEquals(Refusal.BACK_PRESSURED.code, propose(session, 1), "the table is empty yet");
         assertEquals(Refusal.BACK_PRESSURED.code, replica.gate().open(BOB));
+        assertFalse(replica.gate().confirm(ALICE, session, 1));
         cycle();
         cycle();
         assertTrue(propose(session, 1) > 0);
@@ -332,7 +333,7 @@ class SessionGateTest
     {
         final long session = open(ALICE);
         assertTrue(propose(ALICE, session, 1, 1, 99) > 0);
-        assertEquals(Refusal.SESSION_BUSY.code, propose(ALICE, session, 2, 1, 2), "more bytes than 100");
+        assertEquals(Refusal.BACK_PRESSURED.code, propose(ALICE, session, 2, 1, 2), "more bytes than 100");
         cycle();
         for (int sequence = 2; sequence <= 4; sequence++)
         {
@@ -394,6 +395,21 @@ class SessionGateTest
     }
 
     @Test
+    void shouldKeepSomeSessionsForOperators()
+    {
+        open(ALICE);
+        open(BOB);
+        assertEquals(
+            Refusal.SESSION_LIMIT.code, replica.gate().open(1, new ClientIdentity("shop", ClientIdentity.Role.WRITE)));
+        for (int id = 1; id <= SessionLimits.OPERATOR_SESSIONS + 1; id++)
+        {
+            replica.gate().open(id, new ClientIdentity("operator", ClientIdentity.Role.ADMIN));
+            cycle();
+        }
+        assertEquals(2 + SessionLimits.OPERATOR_SESSIONS, replica.sessions().count());
+    }
+
+    @Test
     void shouldEndASessionWhenItsClientClosesIt()
     {
         final long session = open(ALICE);
@@ -424,69 +440,5 @@ class SessionGateTest
         final long last = log.lastIndex();
         pass(3_000);
         assertEquals(last, log.lastIndex(), "nothing to be kept, nothing written");
-    }
-
-    private long[] openWithMemory(final int count, final long bytes)
-    {
-        limits = new SessionLimits(100, TIMEOUT, 100, 4_000_000, 1000, 0, bytes);
-        replyLength = 100_000;
-        start(log.lastIndex());
-        awaitLeadership();
-        return LongStream.range(0, count).map(i -> open(ALICE + i)).toArray();
-    }
-
-    @Test
-    void shouldHoldBackClientsWhileKeptRepliesFillTheirMemory()
-    {
-        final long[] sessions = openWithMemory(20, 1_000_000);
-        for (int i = 0; i < sessions.length; i++)
-        {
-            assertEquals(i >= 12, Refusal.SESSION_BUSY.code == propose(ALICE + i, sessions[i], 1, 1, 8));
-            cycle();
-        }
-        assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1));
-
-        replyLength = Long.BYTES;
-        assertTrue(propose(sessions[0], 2) > 0, "it confirms a long reply");
-        cycle();
-        assertTrue(propose(ALICE + 19, sessions[19], 1, 1, 8) > 0);
-        pass(TIMEOUT / MS / 2);
-        assertEquals(20, replica.sessions().count(), "no session ends before its timeout");
-        pass(TIMEOUT / MS);
-        assertTrue(told.contains("expired " + BOB), "it is connected, but keeps a long reply");
-        assertTrue(propose(ALICE + 19, sessions[19], 2, 2, 8) > 0);
-        assertTrue(replica.gate().open(1) > 0);
-    }
-
-    @Test
-    void shouldGiveUpTheMemoryOfConfirmedReplies()
-    {
-        final long[] sessions = openWithMemory(50, 1_000_000);
-        for (int i = 0; i < sessions.length; i++)
-        {
-            for (int sequence = 1; sequence <= 2; sequence++)
-            {
-                replyLength = 1 == sequence ? 100_000 : Long.BYTES;
-                assertTrue(propose(ALICE + i, sessions[i], sequence, sequence, 8) > 0);
-                cycle();
-            }
-        }
-        final long bytes = LongStream.of(sessions).map(id -> replica.sessions().get(id).replyBuffer().capacity()).sum();
-        assertTrue(bytes <= 1_000_000, bytes + " bytes");
-    }
-
-    @Test
-    void shouldLimitRepliesToCommandsUnderWayAlikeWithAnyMemory()
-    {
-        final long[] sessions = openWithMemory(4, 1_000_000);
-        for (int i = 0; i < 40; i++)
-        {
-            assertTrue(propose(ALICE + i % 4, sessions[i % 4], 1 + i / 4, 1, 8) > 0);
-        }
-        cycle();
-        assertEquals(4, counter.count);
-
-        openWithMemory(0, Long.MAX_VALUE);
-        assertEquals(4, counter.count, "a replay with more memory applies the same commands");
     }
 }

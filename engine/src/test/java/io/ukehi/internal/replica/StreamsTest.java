@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.client.StreamReceiver;
+import io.ukehi.internal.connection.BufferPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -30,7 +31,8 @@ class StreamsTest
 
     private Streams newStreams()
     {
-        return new Streams(link).source(SourceKind.LOG, numbers);
+        return new Streams(link, new BufferPool(Long.MAX_VALUE))
+            .source(SourceKind.LOG, numbers);
     }
 
     /** Positions are numbers; the data of each is as long as a test says, and begins with it. */
@@ -346,10 +348,13 @@ class StreamsTest
             streams.onSubscribe(i, 1, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
         }
         assertEquals(Streams.LIMIT, streams.count());
-        streams.onSubscribe(9_999, 1, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
-        assertEquals(List.of("9999 1 TOO_MANY 0"), link.refusals);
+        for (int id = 1; id <= Streams.FIRST_OF_CLIENT + 1; id++)
+        {
+            streams.onSubscribe(9_999, id, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
+        }
+        assertEquals(List.of("9999 3 TOO_MANY 0"), link.refusals, "every client may have its first two");
         link.isConnected = false;
-        streams.onSubscribe(9_999, 1, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
+        streams.onSubscribe(9_999, 3, SourceKind.LOG, 1, 100, new UnsafeBuffer(), 0, 0);
         assertEquals(1, streams.count());
         cycle();
         assertEquals(0, streams.count());

@@ -140,13 +140,13 @@ class SessionsTest
         final SessionState session = open(1, 10);
         for (int sequence = 1; sequence <= 4; sequence++)
         {
-            assertTrue(session.hasRoomFor(sequence, 1));
+            assertTrue(session.hasRoomFor(sequence, 1, 0));
             apply(session, sequence, 8);
         }
-        assertFalse(session.hasRoomFor(5, 1));
-        assertTrue(session.hasRoomFor(5, 2), "the client has the first");
+        assertFalse(session.hasRoomFor(5, 1, 0));
+        assertTrue(session.hasRoomFor(5, 2, 0), "the client has the first");
         session.acknowledge(3);
-        assertTrue(session.hasRoomFor(5, 1), "an older message does not take that back");
+        assertTrue(session.hasRoomFor(5, 1, 0), "an older message does not take that back");
         assertFalse(session.hasReply(2));
         assertTrue(session.hasReply(3));
     }
@@ -156,10 +156,10 @@ class SessionsTest
     {
         final SessionState session = sessions.open(1, 10, TIMEOUT, 10, 4, 12);
         apply(session, 1, 8);
-        assertTrue(session.hasRoomFor(2, 1));
+        assertTrue(session.hasRoomFor(2, 1, 0));
         apply(session, 2, 8);
-        assertFalse(session.hasRoomFor(3, 1));
-        assertTrue(session.hasRoomFor(3, 2));
+        assertFalse(session.hasRoomFor(3, 1, 0));
+        assertTrue(session.hasRoomFor(3, 2, 0));
     }
 
     @Test

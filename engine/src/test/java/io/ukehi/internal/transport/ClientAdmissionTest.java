@@ -135,7 +135,7 @@ class ClientAdmissionTest extends GatewayTest
         final boolean[] isRoom = {true};
         harness.close();
         final ClientGatewayConfig config = ClientGatewayHarness.config();
-        config.roomToOpen = () -> isRoom[0];
+        config.room = (termLength, need) -> isRoom[0];
         harness = new ClientGatewayHarness(driver, config);
         final ClientProbe known = harness.connected(5, true);
         isRoom[0] = false;

@@ -3,12 +3,15 @@ package io.ukehi.internal.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.QueryCode;
 import com.sun.management.ThreadMXBean;
 import io.aeron.driver.MediaDriver;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import java.lang.management.ManagementFactory;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class ClientGatewayAllocationTest
@@ -16,10 +19,12 @@ class ClientGatewayAllocationTest
     private static final int WARM_UP = 3_000;
     private static final int COUNT = 9_000;
     private static final int UNREAD = 600;
+    private static final UnsafeBuffer REPLY = new UnsafeBuffer(new byte[224]);
 
     /** Answers with what it was sent: in the same cycle if it can, so that the whole way is measured. */
     private static final class Echo implements ClientHandler
     {
+        private final KeptReply kept = new KeptReply();
         ClientGateway gateway;
         long count;
 
@@ -27,10 +32,8 @@ class ClientGatewayAllocationTest
         public ReplyCode onCommand(final ClientRequest command)
         {
             count++;
-            if (0 == (command.correlationId & 3))
-            {
-                return ReplyCode.REJECTED_BACK_PRESSURED;
-            }
+            kept.buffer = REPLY;
+            kept.length = REPLY.capacity();
             gateway.reply(
                 command.clientId, command.correlationId, ReplyCode.COMMITTED, count, count, command.buffer,
                 command.offset, command.length);
@@ -47,6 +50,18 @@ class ClientGatewayAllocationTest
         }
 
         @Override
+        public KeptReply keptReply(final long clientId, final long sequence)
+        {
+            return kept;
+        }
+
+        @Override
+        public void onRoomForAnswer(
+            final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+        {
+        }
+
+        @Override
         public void onStatus(final StatusReplyEncoder status)
         {
         }
@@ -57,7 +72,6 @@ class ClientGatewayAllocationTest
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         final ClientGatewayConfig config = ClientGatewayHarness.config();
-        config.replyQueueLength = 1024 * 1024;
         try (MediaDriver driver = ClientGatewayHarness.launchDriver();
             ClientGatewayHarness harness = new ClientGatewayHarness(driver, config))
         {
@@ -77,9 +91,8 @@ class ClientGatewayAllocationTest
                     harness.gateway.doWork(harness.nowNs);
                 }
                 allocated += i > WARM_UP ? threads.getCurrentThreadAllocatedBytes() - before : 0;
-                // The client stops reading now and then, so that replies queue up, and then reads them all.
-                // The first pause is twice as long, so that the queue does not grow after the warm-up.
-                while (i % UNREAD == 0 && i > UNREAD && probe.replyCount < i && 1 == harness.gateway.sessionCount())
+                // The client stops reading now and then, so that replies are owed, and then reads them all.
+                while (i % UNREAD == 0 && probe.replyCount < i && 1 == harness.gateway.sessionCount())
                 {
                     probe.poll();
                     harness.gateway.doWork(harness.nowNs);

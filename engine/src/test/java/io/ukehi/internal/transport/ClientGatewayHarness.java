@@ -43,6 +43,7 @@ final class ClientGatewayHarness implements AutoCloseable
     long nowNs = Long.MAX_VALUE - SESSION_TIMEOUT_NS;
 
     final int ingressStreamId;
+    final ClientGatewayConfig config;
 
     // What an earlier harness left unread in the driver's IPC streams must not reach this one.
     private static final int STREAMS_PER_HARNESS = 1_000;
@@ -51,7 +52,7 @@ final class ClientGatewayHarness implements AutoCloseable
     private int nextStreamId;
 
     /** Writes down what it is asked, and answers as it is told. */
-    static final class Handler implements ClientHandler
+    static final class Handler extends KeepingHandler
     {
         final List<String> commands = new ArrayList<>();
         final List<String> queries = new ArrayList<>();
@@ -61,7 +62,6 @@ final class ClientGatewayHarness implements AutoCloseable
         ReplyCode result;
         int laterCount;
         RuntimeException thrown;
-        ClientGateway gateway;
 
         @Override
         public ReplyCode onCommand(final ClientRequest command)
@@ -122,6 +122,7 @@ final class ClientGatewayHarness implements AutoCloseable
 
     ClientGatewayHarness(final MediaDriver driver, final ClientGatewayConfig config)
     {
+        this.config = config;
         nodeAeron = connect(driver);
         clientAeron = connect(driver);
         lastStreamId += STREAMS_PER_HARNESS;
@@ -130,6 +131,7 @@ final class ClientGatewayHarness implements AutoCloseable
         config.ingressChannel = ingressChannel;
         config.ingressStreamId = ingressStreamId;
         gateway = new ClientGateway(new AeronGatewayPort(nodeAeron, config, null), config, drops, null);
+        handler.gateway = gateway;
     }
 
     static ClientGatewayConfig config()
@@ -152,11 +154,16 @@ final class ClientGatewayHarness implements AutoCloseable
     /** A client on the other way in each time it is asked for another one. */
     ClientProbe probe(final long clientId, final boolean isIpc)
     {
+        return probe(clientId, isIpc ? "aeron:ipc?term-length=1m" : ingressChannel, isIpc);
+    }
+
+    ClientProbe probe(final long clientId, final String channel, final boolean isIpc)
+    {
         final ClientProbe probe = new ClientProbe(
             clientAeron,
             clientId,
             new ClientMessages(CLUSTER_ID, GROUP_ID),
-            isIpc ? "aeron:ipc?term-length=1m" : ingressChannel,
+            channel,
             ingressStreamId + (isIpc ? NODE_ID : 0));
         probes.add(probe.listen(responseChannel(isIpc), nextStreamId++));
         await(probe::isConnected);
@@ -189,7 +196,6 @@ final class ClientGatewayHarness implements AutoCloseable
         {
             return;
         }
-        handler.gateway = gateway;
         gateway.poll(handler, 10);
         gateway.doWork(nowNs);
     }

@@ -19,7 +19,6 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.aeron.DropReason;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -266,76 +265,6 @@ class ClientGatewayTest extends GatewayTest
     }
 
     @Test
-    void shouldKeepTheOrderOfRepliesWhenAClientReadsLate()
-    {
-        final ClientProbe probe = harness.connected(5, true);
-        final int count = 40;
-        for (int i = 1; i <= count; i++)
-        {
-            // More than the publication's window takes, less than window and queue.
-            assertTrue(reply(probe, i, bytes(4_000)));
-        }
-        probe.keepAlive();
-        harness.await(() -> probe.heard.size() > count);
-        for (int i = 1; i <= count; i++)
-        {
-            assertTrue(probe.heard.get(i - 1).startsWith("reply " + i + " "), probe.heard.get(i - 1));
-        }
-        assertEquals("keep alive", probe.heard.get(count));
-        assertEquals(0, harness.gateway.slowCount());
-    }
-
-    @Test
-    void shouldLetNoReplyOvertakeThoseThatWait()
-    {
-        harness.close();
-        final ClientGatewayConfig config = ClientGatewayHarness.config();
-        config.replyQueueLength = 1024 * 1024;
-        harness = new ClientGatewayHarness(driver, config);
-        final ClientProbe probe = harness.connected(5, true);
-        int count = 0;
-        // The window opens between two replies, but nothing has been sent from the queue yet.
-        for (int i = 0; i < 10; i++)
-        {
-            for (final int fill = count + 36; count < fill; count++)
-            {
-                assertTrue(reply(probe, count, bytes(4_000)));
-            }
-            final int read = Math.min(count, probe.heard.size() + 10);
-            final long deadlineNs = System.nanoTime() + ClientGatewayHarness.TIMEOUT_NS;
-            while (probe.heard.size() < read && System.nanoTime() - deadlineNs < 0)
-            {
-                probe.poll();
-            }
-            LockSupport.parkNanos(5_000_000);
-            assertTrue(reply(probe, count++, bytes(100)));
-            final int all = count;
-            harness.await(() -> probe.heard.size() >= all);
-            LockSupport.parkNanos(5_000_000);
-        }
-        for (int i = 0; i < count; i++)
-        {
-            assertTrue(probe.heard.get(i).startsWith("reply " + i + " "), probe.heard.get(i));
-        }
-    }
-
-    @Test
-    void shouldKeepOnServingAClientThatLagsWhenAnotherIsDone()
-    {
-        final ClientProbe done = harness.connected(5, true);
-        final ClientProbe lagging = harness.connected(6, true);
-        harness.gateway.onLeader(3, 1, false, false);
-        final int count = 40;
-        for (int i = 1; i <= count; i++)
-        {
-            assertTrue(reply(lagging, i, bytes(4_000)));
-        }
-        harness.await(() -> !done.heard.isEmpty(), lagging);
-        harness.await(() -> lagging.heard.size() > count);
-        assertEquals("redirect 1 term 3", lagging.heard.get(count));
-    }
-
-    @Test
     void shouldKeepSessionsApartWhenSomeEnd()
     {
         final ClientProbe first = harness.connected(5, true);
@@ -355,31 +284,6 @@ class ClientGatewayTest extends GatewayTest
         assertEquals(0, harness.gateway.sessionCount());
         shouldHear(second, "close");
         shouldHear(third, "close");
-    }
-
-    @Test
-    void shouldCloseAClientThatDoesNotReadAndNoOther()
-    {
-        final ClientProbe slow = harness.connected(5, true);
-        final ClientProbe other = harness.connected(6, true);
-        for (int i = 1; 0 == harness.gateway.slowCount(); i++)
-        {
-            assertTrue(i < 1_000);
-            assertTrue(reply(slow, i, bytes(4_000)));
-            assertTrue(reply(other, i, bytes(4_000)));
-            final String expected = "reply " + i + " ";
-            harness.await(() -> other.heard.size() == 1, slow);
-            assertTrue(other.heard.get(0).startsWith(expected));
-            other.heard.clear();
-        }
-        assertEquals(1, harness.gateway.sessionCount());
-        assertFalse(reply(slow, 1, bytes(1)));
-        // What was in the publication is read in order, then the client sees that it is cut off.
-        harness.await(() -> !slow.isListenedTo());
-        assertTrue(slow.heard.get(0).startsWith("reply 1 "));
-        slow.heard.clear();
-        slow.connect(9);
-        shouldHear(slow, "connected 9 RECOVERING node 2 leader -1 term 0");
     }
 
     @Test

@@ -65,6 +65,7 @@ final class ClientMessages
             .correlationId(correlationId)
             .responseStreamId(streamId)
             .endpointCount(endpointCount)
+            .takesParts((short)0)
             .responseChannel(channel);
         return seal(connect.limit());
     }

@@ -3,7 +3,6 @@ package io.ukehi.internal.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.driver.MediaDriver;
-import io.ukehi.codecs.client.ReplyCode;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -53,8 +52,7 @@ abstract class GatewayTest
 
     final boolean reply(final ClientProbe probe, final long correlationId, final byte[] answer)
     {
-        return harness.gateway.reply(probe.clientId, correlationId, ReplyCode.COMMITTED,
-            correlationId * 10, correlationId * 100, new UnsafeBuffer(answer), 0, answer.length);
+        return harness.handler.commit(probe.clientId, correlationId, correlationId * 10, correlationId * 100, answer);
     }
 
     final void shouldHear(final ClientProbe probe, final String... lines)

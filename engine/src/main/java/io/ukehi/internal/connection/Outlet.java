@@ -1,10 +1,10 @@
-package io.ukehi.internal.aeron;
+package io.ukehi.internal.connection;
 
 import org.agrona.DirectBuffer;
 
 /**
- * One direction of a connection between a client and a member. It delivers whole messages in order, and has a bounded
- * buffer. It is opened without waiting, and once it is lost it stays so. {@link AsyncPublication} implements it with
+ * One direction of a connection between a client and a member. It delivers fragments in order, and has a bounded
+ * buffer. It is opened without waiting, and once it is lost it stays so. {@code AsyncPublication} implements it with
  * Aeron, and the simulator without. No method blocks. One thread uses it.
  */
 public interface Outlet extends AutoCloseable
@@ -34,8 +34,17 @@ public interface Outlet extends AutoCloseable
     /** Longest message in bytes that fits in one datagram; 0 while that is unknown. */
     int maxPayloadLength();
 
-    /** Longest message in bytes; 0 while that is unknown. */
+    /** Longest message in bytes that {@link #offer} takes; 0 while that is unknown. */
     int maxMessageLength();
+
+    /** Length of each of its three term buffers in bytes, once it is ready. */
+    int termLength();
+
+    /** The number by which the receiver knows it, once it is ready. */
+    int image();
+
+    /** Whether it holds nothing that {@link #close()} would have to keep until the receiver reads. */
+    boolean isDrained();
 
     /** Sends a message that is not too long. Returns {@link #SENT}, {@link #LATER} or {@link #LOST}. */
     default int offer(final DirectBuffer buffer, final int offset, final int length)
@@ -46,6 +55,14 @@ public interface Outlet extends AutoCloseable
     /** As above, for a message in two parts. */
     int offer(
         DirectBuffer first, int firstOffset, int firstLength, DirectBuffer second, int secondOffset, int secondLength);
+
+    /**
+     * Sends one fragment of a message of any length. Returns {@link #SENT}, {@link #LATER} or {@link #LOST}.
+     *
+     * @param length of the fragment, at most {@link #maxPayloadLength()}.
+     * @param from   where the fragment begins in its message.
+     */
+    int offerPart(DirectBuffer buffer, int offset, int length, int from, int messageLength);
 
     /** Closes the outlet at once. Messages that have not arrived may be lost. */
     void abandon();

@@ -1,0 +1,89 @@
+package io.ukehi.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.kv.KvStateMachine;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeBudgetTest
+{
+    private static final long MIB = 1024 * 1024;
+
+    private final NodeContext context =
+        new NodeContext().memberId(1).dataDirectory(Path.of("unused")).stateMachine(new KvStateMachine(64 * MIB))
+        .members("1=localhost:9001:9101,2=localhost:9002:9102,3=localhost:9003:9103").conclude();
+
+    private NodeBudget budget(final long heapMib, final long memoryMib, final long sharedMib)
+    {
+        return new NodeBudget(context, new NodeBudget.Machine(heapMib * MIB, memoryMib * MIB, sharedMib * MIB));
+    }
+
+    private static void assertOneWarning(final NodeBudget budget, final String part)
+    {
+        assertEquals(1, budget.warnings().size(), budget.warnings()::toString);
+        assertTrue(budget.warnings().getFirst().contains(part), budget.warnings()::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"128, 1", "256, 1", "512, 1", "512, 4", "4096, 1", "4096, 16", "65536, 1"})
+    void shouldServeAllClientsWithinTheHeapByDefault(final long heapMib, final int groups)
+    {
+        context.groups(groups);
+        final NodeBudget budget = budget(heapMib, 1 << 20, 1 << 19);
+        assertEquals(List.of(), budget.warnings());
+        assertEquals(context.sessionLimit(), budget.clients);
+        assertTrue(groups * budget.heapLength() < heapMib * MIB);
+    }
+
+    @Test
+    void shouldServeAThousandClientsWithTheDefaultHeap()
+    {
+        context.sessionLimit(1_000);
+        assertEquals(List.of(), budget(512, 8_192, 640).warnings());
+    }
+
+    @Test
+    void shouldLeaveTheMembersTheirSharedMemory()
+    {
+        assertTrue(budget(512, 8_192, 512).streamsLength + context.sharedMemoryLength() - SharedMemory.CLIENTS_LENGTH <
+            512 * MIB);
+    }
+
+    @Test
+    void shouldGoByTheSettingForSharedMemory()
+    {
+        context.sharedMemoryLimit(300 * MIB);
+        assertTrue(budget(512, 8_192, 4_096).describe().get(3).startsWith("shared memory: 300 MiB"));
+    }
+
+    @Test
+    void shouldNameThatSettingIfItIsTooHighOrTooLow()
+    {
+        context.sharedMemoryLimit(2_048 * MIB);
+        assertOneWarning(budget(512, 8_192, 512), "512 MiB are free");
+        context.sharedMemoryLimit(512);
+        assertOneWarning(budget(512, 8_192, 512), "1 client instead of 128. Raise ukehi.shared.memory.limit from 512");
+    }
+
+    @Test
+    void shouldTakeFewerClientsAndNameWhatIsShort()
+    {
+        context.sessionLimit(1_000);
+        assertOneWarning(budget(256, 8_192, 4_096), "more heap");
+        assertOneWarning(budget(512, 8_192, 256), "more shared memory");
+    }
+
+    @Test
+    void shouldWarnOfASmallContainerAndOfSettingsThatExceedTheHeap()
+    {
+        assertOneWarning(budget(512, 256, 4_096), "its machine or container has 256 MiB");
+        context.timerLimit(10_000_000);
+        assertOneWarning(budget(512, 1 << 20, 4_096), "Raise -Xmx");
+    }
+}
