@@ -13,10 +13,10 @@ public final class LogGoneException extends UkehiClientException
 
     private final long firstIndex;
 
-    LogGoneException(final long wantedIndex, final long firstIndex)
+    LogGoneException(final long wantedIndex, final long firstIndex, final String remedy)
     {
         super("the commands from index " + wantedIndex + " on are no longer in the log, which begins at " + firstIndex +
-            ": load the state of a snapshot (LogListener.onSnapshot), or begin there");
+            ": " + remedy + ", or begin there");
         this.firstIndex = firstIndex;
     }
 

@@ -33,6 +33,9 @@ final class LogReceiver
         /** Whether the other members have had their turns since data was received. */
         boolean isLastToTry();
 
+        /** The member has neither the commands nor a snapshot. Returns whether all have said so for a while. */
+        boolean onNothingThere();
+
         /** Data was received: the next search begins from scratch. */
         void onProgress();
     }
@@ -284,7 +287,8 @@ final class LogReceiver
                 isSnapshotDue |= null != loader;
                 if (null == loader)
                 {
-                    fail(new LogGoneException(nextIndex, firstIndex));
+                    fail(new LogGoneException(
+                        nextIndex, firstIndex, "load the state of a snapshot (LogListener.onSnapshot)"));
                 }
             }
             return null != loader && !isClosed;
@@ -314,6 +318,11 @@ final class LogReceiver
         @Override
         public void onEnd(final StreamCode code, final long position)
         {
+            if (StreamCode.POSITION_GONE == code && !isSnapshotDue && link.onNothingThere())
+            {
+                fail(new LogGoneException(nextIndex, firstIndex, "no member has a snapshot yet, so wait for one"));
+                return;
+            }
             if (StreamCode.ENDED != code)
             {
                 link.leave("refuses to send a snapshot: " + code, clock.nanoTime());

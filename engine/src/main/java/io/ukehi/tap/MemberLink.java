@@ -14,6 +14,7 @@ import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.ResponseHandler;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -34,6 +35,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
 
     private static final long STRAY_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A member that is installing a snapshot has nothing to give for a moment. */
+    private static final long EMPTY_NS = TimeUnit.SECONDS.toNanos(5);
+
     /** First version of the messages that has subscriptions. */
     private static final int SUBSCRIBE_SINCE = 3;
 
@@ -43,6 +47,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     private final LogReceiver owner;
     private final ClusterIdentities named;
     private final long connectNs;
+    /** Indexes of the members that have had nothing for the subscriber since it received data. */
+    private final BitSet empty = new BitSet();
+    private long emptySinceNs;
     /** Whose turn it is. The subscriber is connected if that member is open. */
     private Member member;
     private boolean isAsked;
@@ -86,6 +93,16 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     public void onProgress()
     {
         triedCount = 0;
+        empty.clear();
+    }
+
+    @Override
+    public boolean onNothingThere()
+    {
+        final long nowNs = clock.nanoTime();
+        emptySinceNs = empty.isEmpty() ? nowNs : emptySinceNs;
+        empty.set(member.index);
+        return empty.cardinality() == members.count() && nowNs - emptySinceNs >= EMPTY_NS;
     }
 
     /** Reads messages, and maintains the connection. Returns work done. */

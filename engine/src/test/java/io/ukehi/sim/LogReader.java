@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import io.ukehi.push.Position;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
 import java.util.HashMap;
@@ -104,6 +105,10 @@ final class LogReader extends User
             try
             {
                 workCount = subscriber.poll(model);
+            }
+            catch (final LogGoneException gone)
+            {
+                check(Phase.HEALTHY != phase, "a subscriber that takes snapshots gets all from a healthy cluster");
             }
             catch (final Throwable thrown)
             {
