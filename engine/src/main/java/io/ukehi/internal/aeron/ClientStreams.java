@@ -247,8 +247,9 @@ public final class ClientStreams
     {
         final long ofShort = limit - keptFrom(need) * SHORT_LENGTH;
         final long ofLong = Math.min(ofShort, limit - shortOnlyLength);
+        final long ofAllGrowth = Math.min(ofLong / 2, Math.max(SharedMemory.CLIENTS_LENGTH, ofLong / 4));
         // The longest streams leave room for others to take their first step.
-        final long ofGrowth = termLength < TermLengths.LONG ? ofLong / 2 : ofLong / 8 * 3;
+        final long ofGrowth = termLength < TermLengths.LONG ? ofAllGrowth : ofAllGrowth / 4 * 3;
         final long ceiling = StreamNeed.GROWTH == need ? ofGrowth : termLength > TermLengths.SHORT ? ofLong : ofShort;
         return ceiling - usedLength - opening.length();
     }
