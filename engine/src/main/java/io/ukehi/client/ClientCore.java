@@ -455,7 +455,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
 
     private void takeCommandLength()
     {
-        final int room = leader.member().maxMessageLength() - RequestPublisher.COMMAND_OVERHEAD;
+        final int messageLength = leader.member().maxMessageLength();
+        // An answer may come while the publication is being opened again, which says nothing about its length.
+        final int room = 0 == messageLength ? maxCommandLength : messageLength - RequestPublisher.COMMAND_OVERHEAD;
         maxCommandLength = Math.min(leader.member().maxCommandLength, Math.max(0, room));
     }
 
