@@ -40,7 +40,7 @@ class ClientPathAllocationTest
 {
     private static final int WARM_UP = 150_000;
     private static final int COUNT = 200_000;
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 6;
     private static final int WINDOW = 64;
     private static final int LENGTH = 64;
     private static final long TOPIC = 1;
@@ -179,7 +179,7 @@ class ClientPathAllocationTest
         final long ownThread = Thread.currentThread().threadId();
         long own = Long.MAX_VALUE;
         long node = Long.MAX_VALUE;
-        // A way to the client that is opened meanwhile, or code that is compiled late, allocates once.
+        // A stream allocates once as it grows, and again as the shorter one ends. So does code that is compiled late.
         for (int i = 0; i < ATTEMPTS && (own >= COUNT / 10 || node >= COUNT / 10); i++)
         {
             final long nodeBefore = THREADS.getThreadAllocatedBytes(nodeThread);

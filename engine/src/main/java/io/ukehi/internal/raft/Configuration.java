@@ -442,7 +442,9 @@ public final class Configuration
 
     private Configuration withCluster(final Cluster newCluster)
     {
-        return new Configuration(oldVoters, voters, learners, details(), newCluster);
+        // A leader asks for this at each introduction of a member, and nearly always nothing has changed.
+        return newCluster.equals(cluster) ?
+            this : new Configuration(oldVoters, voters, learners, details(), newCluster);
     }
 
     /** The same members, with another configuration's log ids of its non-voters. */
