@@ -227,6 +227,10 @@ final class LeaderLink
             // A member soon drops clients that send only Connect. If this cannot be sent, the next greeting repairs it.
             requests.keepAlive(from);
         }
+        if (from.id != from.answeredId && from == leader)
+        {
+            search(null, nowNs);
+        }
         if (from.id != from.answeredId || !check(from, nowNs))
         {
             return false;
