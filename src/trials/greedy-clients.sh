@@ -37,7 +37,7 @@ fi
 most=0
 while kill -0 "${pids[modest]}" 2> /dev/null; do
     for id in 1 2 3; do
-        used=$(du -sm "/proc/${pids[$id]}/root/dev/shm/" 2> /dev/null | cut -f 1)
+        used=$(nsenter --mount --target "${pids[$id]}" du -sm /dev/shm 2> /dev/null | cut -f 1)
         most=$((${used:-0} > most ? used : most))
     done
     sleep 1
