@@ -20,7 +20,7 @@ import java.util.Set;
  * Machines are suspended. The network and the disks themselves work. The rules are:
  * <ul>
  *   <li>an entry of a cluster is the same for all of its members, and a term has one leader;</li>
- *   <li>every later leader of a cluster has all acknowledged entries;</li>
+ *   <li>a leader has all entries that its cluster has acknowledged in earlier terms;</li>
  *   <li>a read shows all that was acknowledged before it;</li>
  *   <li>no member begins a cluster while members of an existing one can tell it, or before it has waited for silent
  *   ones;</li>
@@ -50,9 +50,9 @@ final class MixUps
     private final PriorityQueue<Message> messages = new PriorityQueue<>(
         Comparator.comparingLong(Message::dueNs).thenComparingLong(Message::order));
     private final List<Copy> copies = new ArrayList<>();
-    /** By cluster: the command at each index, the highest one acknowledged, and who led which term. */
+    /** By cluster: the command at each index, the highest index acknowledged in each term, and who led which term. */
     private final Map<Long, Map<Long, Long>> committed = new HashMap<>();
-    private final Map<Long, Long> acknowledged = new HashMap<>();
+    private final Map<Long, Map<Long, Long>> acknowledged = new HashMap<>();
     private final Map<Long, Map<Long, Machine>> leaders = new HashMap<>();
     /** Machines whose directory is an older copy that has not caught up. */
     private final Set<Machine> restored = new HashSet<>();
@@ -177,7 +177,7 @@ final class MixUps
                 if (machine.isLeader() && 0 == random.nextInt(20))
                 {
                     machine.read(random.nextBoolean() ? Consistency.LEASE : Consistency.LINEARIZABLE,
-                        acknowledged.getOrDefault(machine.replica().raft().clusterIdentity(), 0L));
+                        acknowledgedUpTo(machine.replica().raft().clusterIdentity(), Long.MAX_VALUE));
                 }
                 if (machine.isLeader() && 0 == random.nextInt(20) && machine.write(++value))
                 {
@@ -363,9 +363,22 @@ final class MixUps
         final Machine before = leaders.computeIfAbsent(identity, id -> new HashMap<>()).putIfAbsent(term, machine);
         Violation.check(null == before || before == machine, "a term of a cluster has one leader",
             machine.address, term);
-        final long least = acknowledged.getOrDefault(identity, 0L);
+        // A suspended candidate may get its last vote after a later term has begun. It commits nothing, and the rules
+        // for entries and reads check that.
+        final long least = acknowledgedUpTo(identity, term);
         Violation.check(machine.replica().log().lastIndex() >= least,
             "a leader has all that its cluster has acknowledged", machine.address, least);
+    }
+
+    /** The highest index that a cluster has acknowledged in this term or an earlier one; 0 if there is none. */
+    private long acknowledgedUpTo(final long identity, final long term)
+    {
+        long highest = 0;
+        for (final Map.Entry<Long, Long> entry : acknowledged.getOrDefault(identity, Map.of()).entrySet())
+        {
+            highest = entry.getKey() <= term ? Math.max(highest, entry.getValue()) : highest;
+        }
+        return highest;
     }
 
     void onCommitted(final Machine machine, final long index, final long command, final boolean isAcknowledged)
@@ -377,7 +390,8 @@ final class MixUps
             machine.address, index);
         if (isAcknowledged)
         {
-            acknowledged.merge(identity, index, Math::max);
+            acknowledged.computeIfAbsent(identity, id -> new HashMap<>())
+                .merge(machine.replica().raft().term(), index, Math::max);
         }
     }
 

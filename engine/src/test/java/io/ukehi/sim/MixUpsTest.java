@@ -14,16 +14,28 @@ class MixUpsTest
         System.out.println("ukehi.sim.seed=" + BASE + ", " + SEEDS + " seeds");
         for (long seed = BASE; seed < BASE + SEEDS; seed++)
         {
-            final MixUps world = new MixUps(seed);
-            try
-            {
-                world.run();
-            }
-            catch (final Violation violation)
-            {
-                throw new AssertionError("seed " + seed + ": " + violation.getMessage() + "\n" + world.describe(),
-                    violation);
-            }
+            run(seed);
+        }
+    }
+
+    /** In this world a suspended candidate wins term 2 after the others have acknowledged entries in term 3. */
+    @Test
+    void shouldAllowALateLeaderOfAnEarlierTerm()
+    {
+        run(133095686959520L);
+    }
+
+    private static void run(final long seed)
+    {
+        final MixUps world = new MixUps(seed);
+        try
+        {
+            world.run();
+        }
+        catch (final Violation violation)
+        {
+            throw new AssertionError("seed " + seed + ": " + violation.getMessage() + "\n" + world.describe(),
+                violation);
         }
     }
 }
