@@ -77,7 +77,7 @@ public final class ClientStats
         return sessionsShutOut;
     }
 
-    /** Commands that the client has accepted for sending, whatever their outcome. */
+    /** Number of commands that the client has accepted. It includes those that failed later. */
     public long accepted()
     {
         return accepted;

@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.LinkSettings;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
 import java.util.ArrayList;
@@ -51,9 +52,9 @@ final class ClientHost
     }
 
     /** As {@link ClientPort.Factory}. */
-    ClientPort open(final LinkSettings settings, final ClientPort.Receiver receiver)
+    ClientPort open(final LinkSettings settings, final FragmentReceiver receiver, final ClientPort.Listener listener)
     {
-        port = new Port(settings, receiver);
+        port = new Port(settings, receiver, listener);
         return port;
     }
 
@@ -107,17 +108,19 @@ final class ClientHost
     private final class Port implements ClientPort, Station.Reader
     {
         private final LinkSettings settings;
-        private final Receiver receiver;
+        private final FragmentReceiver receiver;
+        private final Listener listener;
         private final List<Integer> lostImages = new ArrayList<>();
         private final List<Station> formerStations = new ArrayList<>();
         /** Null after the end. */
         private Station station;
         private boolean isDriverLost;
 
-        Port(final LinkSettings settings, final Receiver receiver)
+        Port(final LinkSettings settings, final FragmentReceiver receiver, final Listener listener)
         {
             this.settings = settings;
             this.receiver = receiver;
+            this.listener = listener;
             listen();
         }
 
@@ -201,10 +204,10 @@ final class ClientHost
             if (isSilent && isDriverLost)
             {
                 isDriverLost = false;
-                receiver.onPortLost();
+                listener.onPortLost();
                 leave();
                 listen();
-                receiver.onPortRenewed(nowNs);
+                listener.onPortRenewed(nowNs);
             }
             while (isSilent && !formerStations.isEmpty())
             {
@@ -260,7 +263,7 @@ final class ClientHost
         {
             if (null != station)
             {
-                receiver.onPortLost();
+                listener.onPortLost();
                 world.clientNetwork().end(station);
                 station = null;
             }

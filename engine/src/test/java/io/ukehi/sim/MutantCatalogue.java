@@ -140,7 +140,7 @@ final class MutantCatalogue
             "final long commitIndex = raft.commitIndex();", "final long commitIndex = log.lastIndex();");
         add(16, "a restarted node applies all of its log", "internal/log/LogRecovery",
             "Math.min(mark.commitIndex(), tail.index());", "tail.index();");
-        add(30, "a command under way is called rejected when leadership ends", "internal/replica/Replica",
+        add(30, "a command in flight is called rejected when leadership ends", "internal/replica/Replica",
             "                pending.putAside();\n",
             "                pending.onAppliedTo(Long.MAX_VALUE, 0, superseded);\n");
         add(63, "a leader stamps the time of its own clock", "internal/consensus/Appender",
@@ -278,7 +278,7 @@ final class MutantCatalogue
         add(29, "a session expires by the clock of the replica", "internal/statemachine/Sessions",
             "timeNs += Math.min(MAX_STEP_NS, entryClusterTimeNs - clusterTimeNs);",
             "timeNs += System.nanoTime() & 1023;");
-        add(24, "what was proposed in an earlier term counts as under way", "internal/statemachine/SessionProposals",
+        add(24, "what was proposed in an earlier term counts as in flight", "internal/statemachine/SessionProposals",
             "            sequence = 0;\n", "");
     }
 

@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
@@ -89,7 +90,7 @@ final class SimGateway implements GatewayPort
     }
 
     @Override
-    public int poll(final Receiver remote, final Receiver local, final int fragmentLimit)
+    public int poll(final FragmentReceiver remote, final FragmentReceiver local, final int fragmentLimit)
     {
         fragments.receiver = remote;
         return station.poll(fragments, fragmentLimit);
@@ -109,7 +110,7 @@ final class SimGateway implements GatewayPort
 
     /** Lost images are reported as they are read. */
     @Override
-    public int doWork(final Receiver remote, final Receiver local)
+    public int doWork(final FragmentReceiver remote, final FragmentReceiver local)
     {
         return 0;
     }
@@ -123,7 +124,7 @@ final class SimGateway implements GatewayPort
 
     private static final class Fragments implements Station.Reader
     {
-        private Receiver receiver;
+        private FragmentReceiver receiver;
 
         @Override
         public boolean onFragment(final int image, final Pipe.Fragment fragment)

@@ -13,6 +13,7 @@ import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;
 import java.io.IOException;
@@ -45,7 +46,8 @@ public final class AeronClientPort implements ClientPort
     /** By the member's id. Members that are reached by IPC have none. */
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final AeronLink link;
-    private final Receiver receiver;
+    private final FragmentReceiver receiver;
+    private final Listener listener;
     private final ResponseAddress responseAddress;
     private final int responseStreamId;
     private final int fragmentLimit;
@@ -63,9 +65,10 @@ public final class AeronClientPort implements ClientPort
     private boolean isLost;
 
     /** @throws RuntimeException if there is no media driver. */
-    public AeronClientPort(final LinkSettings settings, final Receiver receiver)
+    public AeronClientPort(final LinkSettings settings, final FragmentReceiver receiver, final Listener listener)
     {
         this.receiver = receiver;
+        this.listener = listener;
         fragmentLimit = settings.fragmentLimit();
         responseStreamId = settings.responseStreamId() > 0 ?
             settings.responseStreamId() : GroupStreams.drawForClient(ThreadLocalRandom.current());
@@ -260,7 +263,7 @@ public final class AeronClientPort implements ClientPort
             checkedNs = nowNs;
             if (renew())
             {
-                receiver.onPortRenewed(nowNs);
+                listener.onPortRenewed(nowNs);
             }
             checkRoutes(nowNs);
         }
@@ -365,7 +368,7 @@ public final class AeronClientPort implements ClientPort
 
     private void closeParts()
     {
-        receiver.onPortLost();
+        listener.onPortLost();
         CloseHelper.quietCloseAll(subscription, v6Subscription);
         if (null == v6Subscription && Aeron.NULL_VALUE != v6RegistrationId)
         {

@@ -1,9 +1,8 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -16,17 +15,12 @@ public interface ClientPort extends AutoCloseable
     interface Factory
     {
         /** @throws RuntimeException if there is no media driver. */
-        ClientPort open(LinkSettings settings, Receiver receiver);
+        ClientPort open(LinkSettings settings, FragmentReceiver receiver, Listener listener);
     }
 
-    /** Gets what happens at a port. An image is one sender's connection, whose messages keep their order. */
-    interface Receiver
+    /** Learns when a port fails, and when it works again. */
+    interface Listener
     {
-        /** As {@link MessageAssembler#onFragment}. Anybody may have sent it. */
-        boolean onFragment(int image, int flags, int messageLength, DirectBuffer buffer, int offset, int length);
-
-        void onImageLost(int image);
-
         /** The port has failed: close all outlets, and open none until it is renewed. */
         void onPortLost();
 

@@ -48,7 +48,7 @@ public final class ClientTransport implements AutoCloseable
         // A client trusts its members, and the longest message bounds what it needs for each of them.
         final BufferPool pool = new BufferPool(Long.MAX_VALUE);
         assembler = new MessageAssembler(events, events::hasImage, pool, MAX_MESSAGE_LENGTH, Long.MAX_VALUE);
-        port = ctx.ports().open(ctx, events);
+        port = ctx.ports().open(ctx, assembler, events);
         streams = new Member.Streams(port, pool, ctx.termLength());
         firstMember = members.all()[(int)(port.draw() % members.count())];
         drawClientId();
@@ -139,20 +139,8 @@ public final class ClientTransport implements AutoCloseable
         port.close();
     }
 
-    private final class PortEvents implements ClientPort.Receiver, MessageAssembler.Receiver
+    private final class PortEvents implements ClientPort.Listener, MessageAssembler.Receiver
     {
-        @Override
-        public boolean onFragment(
-            final int image,
-            final int flags,
-            final int messageLength,
-            final DirectBuffer buffer,
-            final int offset,
-            final int length)
-        {
-            return assembler.onFragment(image, flags, messageLength, buffer, offset, length);
-        }
-
         @Override
         public boolean onMessage(
             final int connection, final DirectBuffer buffer, final int offset, final int length, final boolean isAgain)
@@ -173,9 +161,9 @@ public final class ClientTransport implements AutoCloseable
         }
 
         @Override
-        public void onImageLost(final int image)
+        public void onConnectionLost(final int connection)
         {
-            assembler.onImageLost(image, handler::onClose);
+            handler.onClose(connection);
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.ukehi.internal.connection;
 
 import io.ukehi.codecs.client.HandoverDecoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -18,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * An image is one Aeron stream. The images that follow each other by a Handover form one connection, which keeps the
  * number of its first image. One thread uses this class.
  */
-public final class MessageAssembler
+public final class MessageAssembler implements FragmentReceiver
 {
     /** Gets what has arrived. */
     public interface Receiver
@@ -37,6 +36,11 @@ public final class MessageAssembler
         default boolean onTooLong(final DirectBuffer head)
         {
             return true;
+        }
+
+        /** The last image of a connection has ended. */
+        default void onConnectionLost(final int connection)
+        {
         }
     }
 
@@ -125,11 +129,7 @@ public final class MessageAssembler
         this.patienceNs = patienceNs;
     }
 
-    /**
-     * Takes the next fragment of an image. Returns false if it must be offered again later.
-     *
-     * @param messageLength with the first fragment: the length of its message, or more if that is unknown.
-     */
+    @Override
     public boolean onFragment(
         final int image,
         final int flags,
@@ -144,7 +144,7 @@ public final class MessageAssembler
         if (isTaken && null != known)
         {
             known.movedNs = nowNs;
-            // After a message was dropped, the next one has no new patience.
+            // The wait does not begin anew after a drop, or each waiting message would hold the stream as long again.
             known.hasDropped &= 0 == (flags & LAST);
             known.isHeld &= known.hasDropped;
         }
@@ -315,8 +315,8 @@ public final class MessageAssembler
         }
     }
 
-    /** Frees the memory of an image that has ended. Calls the listener if its connection has ended with it. */
-    public void onImageLost(final int image, final IntConsumer onConnectionLost)
+    @Override
+    public void onImageLost(final int image)
     {
         final Inflow inflow = inflows.remove(image);
         if (null != inflow)
@@ -325,7 +325,7 @@ public final class MessageAssembler
         }
         if (null == inflow || !inflow.isSucceeded)
         {
-            onConnectionLost.accept(null == inflow ? image : inflow.connection);
+            receiver.onConnectionLost(null == inflow ? image : inflow.connection);
         }
     }
 

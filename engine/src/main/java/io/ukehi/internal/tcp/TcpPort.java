@@ -151,7 +151,7 @@ public final class TcpPort implements AutoCloseable
             }
             catch (final IOException | RuntimeException | OutOfMemoryError ignore)
             {
-                // Nobody would open the port again, so the loop outlasts whatever the process lacks for the moment.
+                // A lack of threads or descriptors passes. The loop goes on, because nothing would restart it.
                 LockSupport.parkNanos(ERROR_PAUSE_NS);
             }
         }

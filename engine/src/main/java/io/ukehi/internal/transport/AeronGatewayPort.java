@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import org.agrona.CloseHelper;
 
@@ -44,7 +45,7 @@ public final class AeronGatewayPort implements GatewayPort
 
     /** UDP and IPC share the limit, and take turns to be first. */
     @Override
-    public int poll(final Receiver remote, final Receiver local, final int fragmentLimit)
+    public int poll(final FragmentReceiver remote, final FragmentReceiver local, final int fragmentLimit)
     {
         isIpcFirst = !isIpcFirst;
         polled = isIpcFirst ? ipc : udp;
@@ -71,7 +72,7 @@ public final class AeronGatewayPort implements GatewayPort
     }
 
     @Override
-    public int doWork(final Receiver remote, final Receiver local)
+    public int doWork(final FragmentReceiver remote, final FragmentReceiver local)
     {
         return (null == udp ? 0 : udp.doWork(remote)) + (null == ipc ? 0 : ipc.doWork(local));
     }

@@ -109,6 +109,22 @@ final class ClientConnections implements AutoCloseable
         return latest;
     }
 
+    /**
+     * As {@link #get}, but ends the connection and returns null if the client id is another owner's. A member that lags
+     * may learn that only after a Connect, and the client must get nothing of the session.
+     */
+    ClientConnection ofOwner(final long clientId, final ClientHandler handler)
+    {
+        final ClientConnection client = get(clientId);
+        if (null != client && null != client.owner && !Caller.areSame(client.owner, handler.sessionOwner(clientId)))
+        {
+            drops.increment(DropReason.NOT_ALLOWED);
+            close(client);
+            return null;
+        }
+        return client;
+    }
+
     /** Sets the answer to a Connect, and tells connected clients. */
     void onLeader(final ConnectCode code)
     {

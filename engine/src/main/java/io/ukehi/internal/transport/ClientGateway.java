@@ -1,9 +1,6 @@
 package io.ukehi.internal.transport;
 
-import io.aeron.CommonContext;
 import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.AdminOperation;
-import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
@@ -11,13 +8,9 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.QueryFailure;
-import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;
-import io.ukehi.statemachine.ClientIdentity;
-import io.ukehi.statemachine.ClientIdentity.Role;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,42 +19,33 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A node's side of the connections to clients, which it reaches through a {@link GatewayPort}.
  * <p>
  * All methods except the constructor belong to the duty-cycle thread, and none blocks. A slow client does not affect
- * others: its {@link ClientOutbox} holds back what it has no room for. A message for which the member has no room stays
- * in the client's stream. Commands and replies allocate nothing; connecting does.
+ * others: its {@link ClientOutbox} holds back what it has no room for. The {@link ClientDispatcher} takes what
+ * clients send. Commands and replies allocate nothing; connecting does.
  * <p>
  * {@link #poll} throws exceptions of a {@link ClientHandler} after the polling has ended in order; otherwise Aeron
  * would pass them to its error handler and continue. The message counts as handled.
  */
 public final class ClientGateway implements AutoCloseable
 {
-    private static final int IDS_LENGTH =
-        CommandRecordEncoder.BLOCK_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset();
+    static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
     private static final long MIN_PATIENCE_NS = 10_000_000_000L;
-    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     private final ClientGatewayConfig config;
-    private final DropCounters drops;
     private final ClientMessageEncoder encoder;
     private final ClientConnections connections;
     private final ClientResponders responders;
-    private final ClientAdapter adapter;
+    private final ClientDispatcher dispatcher;
     private final GatewayPort port;
     private final ClosingOutlets closing = new ClosingOutlets();
-    private final Arrivals remote;
-    private final Arrivals local;
-    private final ClientHandler notBegun = new NotBegunHandler(this);
-    /** Null with security off. */
-    private final DriverSecurity security;
-    private ClientHandler handler;
-    /** Of the present message; null with security off. */
-    private Caller caller;
+    private final MessageAssembler remote;
+    private final MessageAssembler local;
+
     /** False before the first cycle, when the time is unknown. */
     private boolean hasTime;
     private long leaderTerm;
     private int leaderId = ClientMessageEncoder.NO_LEADER;
     private ConnectCode connectCode = ConnectCode.RECOVERING;
     private int expectedMembers;
-    private int maxCommandLength;
 
     /**
      * Serves the clients of a port.
@@ -78,18 +62,21 @@ public final class ClientGateway implements AutoCloseable
         final DriverSecurity security)
     {
         this.port = port;
-        this.security = security;
         this.config = config;
-        this.drops = drops;
-        this.maxCommandLength = config.maxCommandLength;
         encoder = new ClientMessageEncoder(
             config.clusterId, config.groupId, config.nodeId, config.maxCommandLength);
         encoder.groupCount = config.groupCount;
         connections = new ClientConnections(port, config, encoder, closing, drops);
         responders = new ClientResponders(port, config, encoder, connections, closing, drops);
-        adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
-        remote = new Arrivals();
-        local = new Arrivals();
+        dispatcher = new ClientDispatcher(this, port, config, connections, responders, drops, security);
+        remote = newAssembler();
+        local = newAssembler();
+    }
+
+    private MessageAssembler newAssembler()
+    {
+        return new MessageAssembler(dispatcher, port::hasImage, config.requestPool, config.maxRequestLength(),
+            Math.max(MIN_PATIENCE_NS, config.sessionTimeoutNs));
     }
 
     /**
@@ -101,7 +88,7 @@ public final class ClientGateway implements AutoCloseable
      */
     public int poll(final ClientHandler to, final int fragmentLimit)
     {
-        handler = to;
+        dispatcher.handler = to;
         return hasTime ? port.poll(remote, local, fragmentLimit) : 0;
     }
 
@@ -114,8 +101,8 @@ public final class ClientGateway implements AutoCloseable
     public int doWork(final long nowNs)
     {
         hasTime = true;
-        return connections.doWork(nowNs, handler) + responders.doWork(nowNs) + closing.doWork(nowNs) +
-            remote.assembler.doWork(nowNs) + local.assembler.doWork(nowNs) + port.doWork(remote, local);
+        return connections.doWork(nowNs, dispatcher.handler) + responders.doWork(nowNs) + closing.doWork(nowNs) +
+            remote.doWork(nowNs) + local.doWork(nowNs) + port.doWork(remote, local);
     }
 
     /**
@@ -143,7 +130,7 @@ public final class ClientGateway implements AutoCloseable
         final int length)
     {
         checkLength(length);
-        final ClientConnection client = connectionOf(clientId);
+        final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
         if (null != client && (ReplyCode.COMMITTED == code || client.isNews(correlationId, code)))
         {
             client.outbox.reply(correlationId, code, index, token, buffer, offset, length);
@@ -283,7 +270,7 @@ public final class ClientGateway implements AutoCloseable
         final int offset,
         final int length)
     {
-        final ClientConnection client = connectionOf(clientId);
+        final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
         if (null == client)
         {
             return Outlet.LOST;
@@ -393,9 +380,9 @@ public final class ClientGateway implements AutoCloseable
      */
     public void maxCommandLength(final int length)
     {
-        if (length != maxCommandLength)
+        if (length != dispatcher.maxCommandLength)
         {
-            maxCommandLength = length;
+            dispatcher.maxCommandLength = length;
             encoder.maxCommandLength = length;
             connections.onCommandLength();
         }
@@ -442,275 +429,8 @@ public final class ClientGateway implements AutoCloseable
     public void close()
     {
         connections.close();
-        remote.assembler.clear();
-        local.assembler.clear();
+        remote.clear();
+        local.clear();
         CloseHelper.closeAll(responders, closing, port);
-    }
-
-    /**
-     * Null if there is none. A member that lags may learn only after a Connect that the client id is another's. That
-     * ends the connection before it gets anything of the session.
-     */
-    private ClientConnection connectionOf(final long clientId)
-    {
-        final ClientConnection client = connections.get(clientId);
-        if (null != client && null != client.owner && !Caller.areSame(client.owner, handler.sessionOwner(clientId)))
-        {
-            drops.increment(DropReason.NOT_ALLOWED);
-            connections.close(client);
-            return null;
-        }
-        return client;
-    }
-
-    /** Whether the caller has the role for a request, and its client id is not another's. */
-    private boolean isAllowed(final ClientRequest request)
-    {
-        final ClientConnection client = connectionOf(request.clientId);
-        if (null == caller || !caller.mayActFor(handler.sessionOwner(request.clientId)) ||
-            null != client && !caller.mayActFor(client.owner))
-        {
-            return false;
-        }
-        final Role needed = switch (request.type)
-        {
-            case CONNECT, STATUS, QUERY, SUBSCRIBE, KEEP_ALIVE, CLOSE -> Role.READ;
-            case OPEN_SESSION, COMMAND, CONFIRM -> Role.WRITE;
-            case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
-        };
-        if (caller.may(needed))
-        {
-            return true;
-        }
-        security.onForbidden(caller.identity(), needed);
-        if (ClientRequest.Type.ADMIN == request.type)
-        {
-            adminReply(request.clientId, request.correlationId, AdminCode.INVALID,
-                "this needs the role admin, and the client has the role " + caller.identity().role() +
-                ", by its certificate or the member's file roles");
-        }
-        return false;
-    }
-
-    /** Returns false if the same message must be offered again. */
-    private boolean onMessage(final ClientRequest request)
-    {
-        final ClientConnection client = senderOf(request);
-        if (null == client)
-        {
-            return true;
-        }
-        final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
-        final boolean isTaken = ClientRequest.Type.COMMAND == request.type ?
-            onCommands(client, to, request) : onRequest(client, to, request);
-        client.isKeptWaiting |= !isTaken;
-        client.isHeld = !isTaken;
-        return isTaken;
-    }
-
-    private boolean onCommands(final ClientConnection client, final ClientHandler to, final ClientRequest request)
-    {
-        while (!client.isClosed && adapter.nextCommand())
-        {
-            if (request.correlationId >= client.waitingSequence)
-            {
-                final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
-                    ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
-                client.waitingSequence = ClientHandler.COMMAND_LATER == code ? request.correlationId : 0;
-                if (ClientHandler.COMMAND_LATER == code)
-                {
-                    return false;
-                }
-                if (null == code)
-                {
-                    client.onTaken();
-                }
-                else
-                {
-                    reject(request.clientId, request.correlationId, code);
-                }
-            }
-        }
-        client.waitingSequence = 0;
-        return true;
-    }
-
-    /** The connection of a request; null if it needs none and was handled here, or if it has none or is not allowed. */
-    private ClientConnection senderOf(final ClientRequest request)
-    {
-        caller = port.caller();
-        if (null != security && !isAllowed(request))
-        {
-            drops.increment(DropReason.NOT_ALLOWED);
-            return null;
-        }
-        if (ClientRequest.Type.CONNECT == request.type || ClientRequest.Type.STATUS == request.type)
-        {
-            onStranger(request);
-            return null;
-        }
-        final ClientConnection client = connections.get(request.clientId);
-        if (null == client)
-        {
-            drops.increment(DropReason.UNKNOWN_SESSION);
-            return null;
-        }
-        connections.onHeard(client);
-        return client;
-    }
-
-    private boolean onRequest(final ClientConnection client, final ClientHandler to, final ClientRequest request)
-    {
-        switch (request.type)
-        {
-            case QUERY ->
-            {
-                return onQuery(client, to, request);
-            }
-            case CONFIRM ->
-            {
-                return to.onConfirm(request.clientId, request.sessionId, request.correlationId);
-            }
-            case ADMIN -> to.onAdmin(request);
-            case SUBSCRIBE -> to.onSubscribe(request);
-            case OPEN_SESSION ->
-            {
-                // While plain is allowed there may be older members, whose sessions would differ by the name.
-                final ConnectCode code = to.onOpenSession(
-                    request.clientId, null == caller || security.isPlainAllowed() ? null : caller.identity());
-                if (ClientHandler.SESSION_LATER == code)
-                {
-                    return false;
-                }
-                if (null != code)
-                {
-                    sessionOpened(request.clientId, 0, 0, code, 0);
-                }
-            }
-            case CLOSE ->
-            {
-                handler.onCloseSession(request.clientId);
-                connections.remove(client);
-            }
-            default ->
-            {
-                client.outbox.owe(ClientOutbox.KEEP_ALIVE);
-                connections.markBusy(client);
-            }
-        }
-        return true;
-    }
-
-    private boolean onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
-    {
-        final QueryCode code = client.outbox.queryCount >= ClientGatewayConfig.QUERY_LIMIT ?
-            QueryCode.REJECTED_BACK_PRESSURED : null == query.buffer ? QueryCode.REJECTED_TOO_LARGE : to.onQuery(query);
-        if (QueryCode.REJECTED_BACK_PRESSURED == code)
-        {
-            return false;
-        }
-        client.onQuery(query.version);
-        if (QueryCode.ANSWERED != code)
-        {
-            queryReply(query.clientId, query.correlationId, code, 0, NOTHING, 0, 0);
-        }
-        return true;
-    }
-
-    /** The channel on which only the caller can read answers; null if there is none. */
-    private String forCaller(final String channel)
-    {
-        if (null == caller || null == channel)
-        {
-            return channel;
-        }
-        return channel.startsWith(CommonContext.IPC_CHANNEL) && Caller.LOCAL != caller && Caller.PLAIN != caller ?
-            null : caller.answerChannel(channel);
-    }
-
-    /** Handles a message that names the channel for its answer, because its client may have no connection. */
-    private void onStranger(final ClientRequest request)
-    {
-        final String channel = forCaller(ClientResponseChannel.accept(
-            request.channel, request.streamId, config.ingressStreamId, config.terms.least()));
-        final ClientIdentity identity = null == caller ? null : caller.identity();
-        if (null == channel)
-        {
-            drops.increment(DropReason.REFUSED_CHANNEL);
-        }
-        else if (ClientRequest.Type.STATUS == request.type)
-        {
-            responders.onStatusRequest(handler, request.clientId, request.correlationId, channel, request.streamId);
-        }
-        else if (!connections.hasPlaceFor(request.clientId, identity) || !connections.connect(
-            request, ClientResponseChannel.withTerms(channel, config.responseTermLength(request.takesParts)), identity))
-        {
-            connections.onRefused();
-            responders.onSessionLimit(request.clientId, request.correlationId, channel, request.streamId);
-        }
-    }
-
-    /** Passes fragments to the assembler, and its messages to this gateway. */
-    private final class Arrivals implements GatewayPort.Receiver, MessageAssembler.Receiver
-    {
-        private final MessageAssembler assembler = new MessageAssembler(
-            this, port::hasImage, config.requestPool, config.maxRequestLength(),
-            Math.max(MIN_PATIENCE_NS, config.sessionTimeoutNs));
-
-        @Override
-        public boolean onFragment(
-            final int image,
-            final int flags,
-            final int messageLength,
-            final DirectBuffer buffer,
-            final int offset,
-            final int length)
-        {
-            return assembler.onFragment(image, flags, messageLength, buffer, offset, length);
-        }
-
-        @Override
-        public void onImageLost(final int image)
-        {
-            // A connection outlives the stream by which its client sends.
-            assembler.onImageLost(image, connection -> {});
-        }
-
-        @Override
-        public boolean onMessage(
-            final int connection, final DirectBuffer buffer, final int offset, final int length, final boolean isAgain)
-        {
-            final ClientRequest request = adapter.read(buffer, offset, length, isAgain);
-            return null == request || ClientGateway.this.onMessage(request);
-        }
-
-        @Override
-        public void onUnfinished(final int connection, final DirectBuffer head)
-        {
-            final ClientRequest request = adapter.readHead(head);
-            final ClientConnection client = null == request ? null : senderOf(request);
-            if (null != client)
-            {
-                client.isKeptWaiting = true;
-            }
-        }
-
-        @Override
-        public boolean onTooLong(final DirectBuffer head)
-        {
-            final ClientRequest request = adapter.readHead(head);
-            if (null == request)
-            {
-                drops.increment(DropReason.MALFORMED);
-                return true;
-            }
-            final ClientConnection client = senderOf(request);
-            if (null != client && ClientRequest.Type.COMMAND == request.type)
-            {
-                reject(request.clientId, request.correlationId, ReplyCode.REJECTED_TOO_LARGE);
-                return true;
-            }
-            return null == client || onQuery(client, handler, request.payload(null, 0, 0));
-        }
     }
 }

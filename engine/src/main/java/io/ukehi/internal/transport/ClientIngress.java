@@ -8,6 +8,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.BrokenStreams;
+import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.MessageAssembler;
 import java.util.HashSet;
 import java.util.Set;
@@ -29,7 +30,7 @@ final class ClientIngress implements AutoCloseable
     private final ControlledFragmentHandler fragments = this::onFragment;
     private final Set<Image> rejected = new HashSet<>();
     private final Subscription subscription;
-    private GatewayPort.Receiver receiver;
+    private FragmentReceiver receiver;
     private Throwable failure;
     private int turn;
     private Image image;
@@ -46,7 +47,7 @@ final class ClientIngress implements AutoCloseable
      * @param limit most fragments.
      * @return fragments read.
      */
-    int poll(final GatewayPort.Receiver to, final int limit)
+    int poll(final FragmentReceiver to, final int limit)
     {
         receiver = to;
         final int images = subscription.imageCount();
@@ -128,7 +129,7 @@ final class ClientIngress implements AutoCloseable
     }
 
     /** Reports the images that have ended. Returns their number. */
-    int doWork(final GatewayPort.Receiver to)
+    int doWork(final FragmentReceiver to)
     {
         int workCount = 0;
         Image gone;

@@ -47,4 +47,10 @@ final class Arrivals implements MessageAssembler.Receiver
     {
         return heard.add("too long");
     }
+
+    @Override
+    public void onConnectionLost(final int connection)
+    {
+        heard.add("lost " + connection);
+    }
 }

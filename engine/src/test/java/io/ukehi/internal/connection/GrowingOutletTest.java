@@ -81,11 +81,11 @@ class GrowingOutletTest
         deliver();
         assertEquals(List.of("1:7", "1:50000", "1:8"), arrivals.heard);
 
-        final List<Integer> lost = new ArrayList<>();
-        assembler.onImageLost(1, lost::add);
-        assertEquals(List.of(), lost);
-        assembler.onImageLost(2, lost::add);
-        assertEquals(List.of(1), lost);
+        arrivals.heard.clear();
+        assembler.onImageLost(1);
+        assertEquals(List.of(), arrivals.heard);
+        assembler.onImageLost(2);
+        assertEquals(List.of("lost 1"), arrivals.heard);
     }
 
     @Test

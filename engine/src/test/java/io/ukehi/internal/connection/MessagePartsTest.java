@@ -109,7 +109,7 @@ class MessagePartsTest
     {
         send(one, MAX_LENGTH);
         one.deliver(assembler, 50);
-        assembler.onImageLost(1, connection -> arrivals.heard.add("lost " + connection));
+        assembler.onImageLost(1);
         assertEquals(List.of("lost 1"), arrivals.heard);
         assertEquals(0, pool.lentLength());
     }
