@@ -79,6 +79,8 @@ public final class FakeNode implements AutoCloseable
     private long sessionOwner;
 
     public final int nodeId;
+    /** The id that it gives in its answer to a Connect. */
+    int answeredId;
     /** Answers with the query itself, at index 77. */
     public QueryHandler queryHandler = (node, correlationId, bytes, offset, length) ->
         node.answer(correlationId, QueryCode.ANSWERED, 77, bytes, offset, length);
@@ -144,11 +146,13 @@ public final class FakeNode implements AutoCloseable
     private ExclusivePublication publication;
     private long clusterId;
     private int groupId;
+    private long connectId;
 
     FakeNode(final Aeron aeron, final int nodeId, final String ingressChannel)
     {
         this.aeron = aeron;
         this.nodeId = nodeId;
+        answeredId = nodeId;
         udp = aeron.addSubscription(ingressChannel, 100);
         ipc = aeron.addSubscription("aeron:ipc", 100 + nodeId);
     }
@@ -373,12 +377,18 @@ public final class FakeNode implements AutoCloseable
         groupId = message.groupId();
         clientId = message.clientId();
         endpointCount = message.endpointCount();
-        final long correlationId = message.correlationId();
+        connectId = message.correlationId();
         answerOn(message.responseStreamId(), message.responseChannel());
+        answerConnect();
+    }
+
+    /** Answers the last Connect. A member also does that unasked, when its longest command changes. */
+    void answerConnect()
+    {
         final ConnectReplyEncoder connectReply = new ConnectReplyEncoder();
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
-            .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(correlationId)
-            .term(term).nodeId(nodeId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
+            .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(connectId)
+            .term(term).nodeId(answeredId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
             .identity(identity).groupCount(1).foreignMembers(foreignMembers).takesParts((short)0);
         send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }

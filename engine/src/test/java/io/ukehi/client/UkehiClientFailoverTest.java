@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.FreePorts;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -372,5 +375,30 @@ class UkehiClientFailoverTest extends FakeClusterTest
             cluster.run(client, ends, 150);
         }
         assertEquals(1, client.stats().searches());
+    }
+
+    @Test
+    void shouldLeaveALeaderWhoseAddressAnswersWithAnotherId()
+    {
+        final UkehiClient client = cluster.connect(cluster.context().keepAliveTimeoutNs(TimeUnit.MINUTES.toNanos(1)));
+        cluster.node(2).answeredId = 9;
+        cluster.node(2).answerConnect();
+        cluster.await(client, ends, "the search", () -> UkehiClient.State.CONNECTED != client.state());
+    }
+
+    @Test
+    void shouldKeepItsLongestCommandWhenAnAnswerComesWhileItsStreamIsOpenedAgain()
+    {
+        final UkehiClient client = cluster.connect(cluster.context());
+        final FakeNode leader = cluster.node(2);
+        leader.tellMembers(8, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
+        leader.tellMembers(9, cluster.endpoint(1) + ",2=localhost:" + FreePorts.draw() + "," + cluster.endpoint(3));
+        leader.maxCommandLength = 1_000;
+        leader.answerConnect();
+        leader.doWork();
+        // The client should get all three messages in one poll, before it opens the new stream.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        cluster.await(client, ends, "the new limit", () -> client.maxCommandLength() <= 1_000);
+        assertEquals(1_000, client.maxCommandLength());
     }
 }
