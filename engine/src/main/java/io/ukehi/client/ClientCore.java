@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminReplyDecoder;
@@ -22,6 +23,7 @@ import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseHandler;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -36,6 +38,8 @@ import org.agrona.concurrent.NanoClock;
  */
 final class ClientCore implements ResponseHandler, MemberClusters.Listener
 {
+    private static final long CLOSE_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     final ClientStats stats = new ClientStats();
     final Listeners listeners = new Listeners();
     final ClientTransport transport;
@@ -359,13 +363,16 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         return queries.abandon() + session.lose();
     }
 
+    /** Without its Close the leader would keep the session and its locks, so a full stream gets a moment to drain. */
     private void sayGoodbye()
     {
+        final long startNs = clock.nanoTime();
         for (final Member member : members.all())
         {
-            if (member.wasAsked)
+            while (member.wasAsked && Publication.BACK_PRESSURED == requests.close(member) &&
+                member == leader.member() && clock.nanoTime() - startNs < CLOSE_PATIENCE_NS)
             {
-                requests.close(member);
+                idleStrategy.idle();
             }
         }
     }

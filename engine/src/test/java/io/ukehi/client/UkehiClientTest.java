@@ -11,9 +11,12 @@ import io.aeron.Aeron;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.node.TestCluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +37,26 @@ class UkehiClientTest extends FakeClusterTest
             assertEquals(UkehiClient.State.CONNECTED, client.state());
             client.close();
         }
+    }
+
+    @Test
+    void shouldEndItsSessionThoughItsStreamIsFullWhenItCloses()
+    {
+        final AtomicLong stoppedNs = new AtomicLong();
+        final UkehiClient client = cluster.connect(cluster.context().termLength(64 * 1024)
+            .nanoClock(() -> 0 == stoppedNs.get() ? System.nanoTime() : stoppedNs.get()));
+        client.request(buffer, 0, buffer.capacity(), new ExpandableArrayBuffer());
+        stoppedNs.set(System.nanoTime());
+        final FakeNode leader = cluster.node(2);
+        leader.handler = FakeNode.SILENT;
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
+        for (int i = 0; i < 5_000; i++)
+        {
+            client.offer(command, 0, command.capacity());
+            client.flush();
+        }
+        client.close();
+        TestCluster.await(() -> leader.doWork() >= 0 && 1 == leader.closeCount);
     }
 
     @Test

@@ -107,6 +107,17 @@ class ClientBudgetTest
     }
 
     @Test
+    void shouldConnectThroughAnEndpointThatNamesJumboFrames() throws IOException
+    {
+        start(1408);
+        try (UkehiClient client = UkehiClient.connect(
+            new ClientContext().aeron(aeron).endpoints("1=aeron:udp?endpoint=" + endpoint() + "|mtu=8960")))
+        {
+            putAndGet(client);
+        }
+    }
+
+    @Test
     void shouldRefuseAStreamWithVeryLongTermsBeforeItHasAFile() throws IOException
     {
         start(1408);

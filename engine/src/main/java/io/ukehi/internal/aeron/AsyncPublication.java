@@ -44,10 +44,20 @@ public final class AsyncPublication implements Outlet
         this.aeron = aeron;
         this.channel = channel;
         this.streamId = streamId;
-        final int ownMtu =
-            channel.startsWith(CommonContext.IPC_CHANNEL) ? Configuration.ipcMtuLength() : Configuration.mtuLength();
-        isMtuLowered = ownMtu > TermLengths.SHORT / MTUS_PER_TERM && ownMtu > longestMtu();
+        final long mtu = mtu();
+        isMtuLowered = mtu > TermLengths.SHORT / MTUS_PER_TERM && mtu > longestMtu();
         open();
+    }
+
+    /** The MTU that the channel names, or else that of a driver in this process. */
+    private long mtu()
+    {
+        final String named = ChannelUri.parse(channel).get(CommonContext.MTU_LENGTH_PARAM_NAME);
+        if (null != named)
+        {
+            return SystemUtil.parseSize(CommonContext.MTU_LENGTH_PARAM_NAME, named);
+        }
+        return channel.startsWith(CommonContext.IPC_CHANNEL) ? Configuration.ipcMtuLength() : Configuration.mtuLength();
     }
 
     private void open()
@@ -63,9 +73,8 @@ public final class AsyncPublication implements Outlet
     /** Aeron refuses terms that hold fewer than eight datagrams, as short ones do on a network with jumbo frames. */
     private long longestMtu()
     {
-        final ChannelUri uri = ChannelUri.parse(channel);
-        final String termLength = uri.get(CommonContext.TERM_LENGTH_PARAM_NAME);
-        return null == termLength || uri.containsKey(CommonContext.MTU_LENGTH_PARAM_NAME) ?
+        final String termLength = ChannelUri.parse(channel).get(CommonContext.TERM_LENGTH_PARAM_NAME);
+        return null == termLength ?
             Long.MAX_VALUE : SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME, termLength) / MTUS_PER_TERM;
     }
 

@@ -1,6 +1,7 @@
 package io.ukehi.internal.client;
 
 import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.GroupStreams;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,12 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
     public boolean isIpc()
     {
         return channel.startsWith(AERON_IPC);
+    }
+
+    /** Whether the channel names a term length, which then holds for all streams to it. */
+    boolean hasTermLength()
+    {
+        return channel.contains(CommonContext.TERM_LENGTH_PARAM_NAME + "=");
     }
 
     /**

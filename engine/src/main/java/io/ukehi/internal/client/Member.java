@@ -104,7 +104,7 @@ public final class Member implements AutoCloseable
     /** Its address or the media driver has changed: the next {@link #doWork} opens another publication. */
     void reopen(final long nowNs)
     {
-        close();
+        startAgainWithShortTerms();
         responseChannel = null;
         refusal = null;
         retryAtNs = nowNs;
@@ -155,9 +155,7 @@ public final class Member implements AutoCloseable
         }
         if (publication.isReady() && publication.termLength() > leastTermLength && hasGone())
         {
-            // It may come back without room for long terms, and may then take parts.
-            needsLongTerms = false;
-            close();
+            startAgainWithShortTerms();
             return 0;
         }
         final GrowingOutlet growing = publication instanceof final GrowingOutlet it ? it : null;
@@ -169,6 +167,14 @@ public final class Member implements AutoCloseable
     {
         wasConnected |= publication.isConnected();
         return wasConnected && !publication.isConnected();
+    }
+
+    /** The member may come back upgraded, and without room for long terms. Only its next ConnectReply tells. */
+    private void startAgainWithShortTerms()
+    {
+        isOpen &= !needsLongTerms;
+        needsLongTerms = false;
+        close();
     }
 
     /** The new publication may overtake the last messages of the old one. A session sends such commands again. */
@@ -276,8 +282,8 @@ public final class Member implements AutoCloseable
         {
             return 0;
         }
-        // A channel may name a term length of its own.
-        final boolean isFinal = !takesParts && publication.termLength() != leastTermLength;
+        final boolean isFinal =
+            !takesParts && (publication.termLength() != leastTermLength || endpoint.hasTermLength());
         return isFinal ? publication.maxMessageLength() : Math.max(longestMessage, publication.maxMessageLength());
     }
 
@@ -321,7 +327,7 @@ public final class Member implements AutoCloseable
         {
             return Publication.NOT_CONNECTED;
         }
-        if (needsLongTerms && headLength + length > publication.maxMessageLength())
+        if (!takesParts && headLength + length > publication.maxMessageLength())
         {
             return Publication.BACK_PRESSURED;
         }

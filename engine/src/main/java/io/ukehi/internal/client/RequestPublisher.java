@@ -199,10 +199,11 @@ public final class RequestPublisher
         return send(to, confirm.limit()) > 0;
     }
 
-    public void close(final Member to)
+    /** Gives up a long message that is on its way, and sends a Close. Returns the result of {@link Member#offer}. */
+    public long close(final Member to)
     {
         to.stopSending();
-        send(to, close.wrapAndApplyHeader(buffer, 0, header).limit());
+        return send(to, close.wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
     private long send(final Member to, final int length)

@@ -179,8 +179,14 @@ public final class GrowingOutlet implements Outlet
     public int offerPart(
         final DirectBuffer buffer, final int offset, final int length, final int from, final int messageLength)
     {
-        final int result = null == next && !isHandoverDue ? SENT : handOver();
-        return count(SENT == result ? current.offerPart(buffer, offset, length, from, messageLength) : result, length);
+        int result = null == next && !isHandoverDue ? SENT : handOver();
+        if (SENT == result)
+        {
+            // The new stream may have shorter datagrams. The caller asks for their length before its next attempt.
+            result = length > current.maxPayloadLength() && !current.isLost() ?
+                LATER : current.offerPart(buffer, offset, length, from, messageLength);
+        }
+        return count(result, length);
     }
 
     private int count(final int result, final int length)

@@ -88,6 +88,19 @@ class GrowingOutletTest
         assertEquals(List.of("lost 1"), arrivals.heard);
     }
 
+    /** With jumbo frames, a short stream has shorter datagrams than a long one. */
+    @Test
+    void shouldSendShorterPartsWhenTheNextStreamNeedsThem()
+    {
+        tick(GrowingOutlet.FIRST_GROWTH_TICKS, 300_000);
+        arrivals.heard.clear();
+        streams.getLast().payloadLength /= 2;
+        Arrivals.send(sender, 200_000);
+        sender.flush();
+        deliver();
+        assertEquals(List.of("1:200000"), arrivals.heard);
+    }
+
     @Test
     void shouldBeginAnotherConnectionIfTheEndOfTheOldStreamIsLost()
     {

@@ -7,22 +7,21 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A stream in memory, which holds so many fragments. */
-final class MemoryOutlet implements Outlet
+public final class MemoryOutlet implements Outlet
 {
-    static final int PAYLOAD_LENGTH = 1_000;
-
     private record Fragment(int flags, int messageLength, UnsafeBuffer bytes)
     {
     }
 
+    int payloadLength = 1_000;
     int capacity = Integer.MAX_VALUE;
-    boolean isConnected = true;
+    public boolean isConnected = true;
     boolean isClosed;
     private final ArrayDeque<Fragment> fragments = new ArrayDeque<>();
     private final int image;
     private final int termLength;
 
-    MemoryOutlet(final int image, final int termLength)
+    public MemoryOutlet(final int image, final int termLength)
     {
         this.image = image;
         this.termLength = termLength;
@@ -64,6 +63,7 @@ final class MemoryOutlet implements Outlet
     public int offerPart(
         final DirectBuffer buffer, final int offset, final int length, final int from, final int messageLength)
     {
+        assertTrue(length <= payloadLength);
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
         bytes.putBytes(0, buffer, offset, length);
         final int flags =
@@ -109,7 +109,7 @@ final class MemoryOutlet implements Outlet
     @Override
     public int maxPayloadLength()
     {
-        return PAYLOAD_LENGTH;
+        return payloadLength;
     }
 
     @Override

@@ -1,0 +1,78 @@
+package io.ukehi.internal.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.aeron.Publication;
+import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.connection.MemoryOutlet;
+import io.ukehi.internal.connection.TermLengths;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** The streams that a client opens to a member of a released version, which takes no messages in parts. */
+class MemberTest
+{
+    private static final int LONG = 8 * 1024 * 1024;
+
+    private final List<MemoryOutlet> outlets = new ArrayList<>();
+    /** A member uses its port only to open streams. */
+    private final ClientPort port = (ClientPort)Proxy.newProxyInstance(
+        ClientPort.class.getClassLoader(), new Class<?>[] {ClientPort.class},
+        (proxy, method, args) -> "open".equals(method.getName()) ?
+            open((ClientEndpoint)args[0], (int)args[1]) : TermLengths.DEFAULT);
+    private final Member.Streams streams = new Member.Streams(port, new BufferPool(Long.MAX_VALUE), LONG);
+
+    private MemoryOutlet open(final ClientEndpoint endpoint, final int termLength)
+    {
+        outlets.add(new MemoryOutlet(outlets.size(), endpoint.hasTermLength() ? TermLengths.SHORT : termLength));
+        return outlets.getLast();
+    }
+
+    private Member released(final String channel)
+    {
+        final Member member = new Member(0, new ClientEndpoint(1, channel, 100), 0);
+        work(member);
+        member.onTakesParts(false);
+        member.isOpen = true;
+        work(member);
+        return member;
+    }
+
+    private void work(final Member member)
+    {
+        IntStream.range(0, 3).forEach(i -> member.doWork(streams, 0));
+    }
+
+    @Test
+    void shouldSendNoPartsAfterTheLongStreamWasLost()
+    {
+        final Member member = released("aeron:ipc");
+        assertEquals(LONG, outlets.getLast().termLength());
+        outlets.getLast().isConnected = false;
+        work(member);
+
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[100_000]);
+        assertEquals(Publication.BACK_PRESSURED, member.offer(message, message.capacity(), message, 0, 0));
+        assertFalse(member.isOpen, "the client must ask again which version answers");
+    }
+
+    @Test
+    void shouldBeginWithShortTermsAtANewAddress()
+    {
+        final Member member = released("aeron:ipc");
+        member.moveTo(new ClientEndpoint(1, "aeron:ipc", 101), 0);
+        work(member);
+        assertEquals(TermLengths.SHORT, outlets.getLast().termLength());
+    }
+
+    @Test
+    void shouldTakeTheLimitFromTermsThatTheEndpointNames()
+    {
+        assertEquals(TermLengths.SHORT / 8, released("aeron:ipc?term-length=64k").maxMessageLength());
+    }
+}
