@@ -11,7 +11,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * A borrower that has kept its last buffer for more than a second is <b>slow</b>. Slow borrowers have a line of their
  * own and share half of the pool, so that they cannot keep quick ones waiting. While anybody waits, the pool recalls
- * the loans that hardly move.
+ * the loans that hardly move. The oldest loan may move more slowly than the others, so that slow borrowers finish one
+ * after another.
  * <p>
  * It keeps returned buffers, so it allocates only when messages change their lengths. One thread uses it.
  */
@@ -20,6 +21,7 @@ public final class BufferPool
     /** A loan that has moved fewer bytes in an interval may be recalled. */
     static final int MIN_PROGRESS = 64 * 1024;
 
+    private static final int MIN_PROGRESS_OF_OLDEST = MIN_PROGRESS / 8;
     static final long RECALL_INTERVAL_NS = 1_000_000_000L;
     private static final int SLOW_AGE = 2;
 
@@ -97,6 +99,18 @@ public final class BufferPool
         public boolean isWaiting()
         {
             return 0 != wanted;
+        }
+
+        public boolean isSlow()
+        {
+            return isSlow;
+        }
+
+        /** Makes a new loan wait with the slow ones, because its borrower was slow with an earlier loan. */
+        public void beginAsSlow()
+        {
+            Invariant.check(null == buffer && 0 == wanted, "a loan is marked before it is used", wanted);
+            isSlow = true;
         }
 
         /** The borrower has sent or received so many bytes. */
@@ -197,8 +211,10 @@ public final class BufferPool
             final Loan loan = lent.get(i);
             final boolean isBeyondShare =
                 loan.age >= SLOW_AGE && slowLength > Math.max(limit / 2, loan.buffer.capacity());
+            final boolean isSpared = 0 == i && (quickLine.isEmpty() || loan.buffer.capacity() <= limit / 2);
             if (!quickLine.isEmpty() && isBeyondShare ||
-                loan.progress < MIN_PROGRESS && !(quickLine.isEmpty() && slowLine.isEmpty()))
+                loan.progress < (isSpared ? MIN_PROGRESS_OF_OLDEST : MIN_PROGRESS) &&
+                !(quickLine.isEmpty() && slowLine.isEmpty()))
             {
                 takeBack(loan);
                 loan.onRecalled.run();

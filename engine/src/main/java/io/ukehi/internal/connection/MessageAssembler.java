@@ -32,8 +32,12 @@ public final class MessageAssembler implements FragmentReceiver
         /** Called now and then while a long message arrives or waits, with its first {@link #HEAD_LENGTH} bytes. */
         void onUnfinished(int connection, DirectBuffer head);
 
-        /** A message has ended that was too long to keep. Returns false to be called again later. */
-        default boolean onTooLong(final DirectBuffer head)
+        /**
+         * A message has ended of which only the beginning was kept. Returns false to be called again later.
+         *
+         * @param isTooLong true if it exceeds the limit; false if the pool has recalled its buffer.
+         */
+        default boolean onNotKept(final DirectBuffer head, final boolean isTooLong)
         {
             return true;
         }
@@ -58,13 +62,13 @@ public final class MessageAssembler implements FragmentReceiver
 
     private enum State
     {
-        BETWEEN_MESSAGES, ASSEMBLING, ASSEMBLED, TOO_LONG
+        BETWEEN_MESSAGES, ASSEMBLING, ASSEMBLED, TOO_LONG, RECALLED
     }
 
     /** What is known of an image that has brought more than whole messages. */
     private final class Inflow
     {
-        private final BufferPool.Loan loan = pool.new Loan(this::forget);
+        private final BufferPool.Loan loan = pool.new Loan(this::onRecalled);
         private final int connection;
         private State state = State.BETWEEN_MESSAGES;
         private UnsafeBuffer own;
@@ -87,15 +91,16 @@ public final class MessageAssembler implements FragmentReceiver
             this.connection = connection;
         }
 
-        private void forget()
+        private void onRecalled()
         {
-            state = State.BETWEEN_MESSAGES;
+            state = State.RECALLED;
             message = null;
         }
 
         private void endMessage()
         {
-            forget();
+            state = State.BETWEEN_MESSAGES;
+            message = null;
             loan.end();
         }
     }
@@ -244,13 +249,13 @@ public final class MessageAssembler implements FragmentReceiver
             notice(inflow);
             return isAdded;
         }
-        final boolean isTooLong = State.TOO_LONG == inflow.state;
-        inflow.state = isTooLong ? State.TOO_LONG : State.ASSEMBLED;
+        inflow.state = State.ASSEMBLING == inflow.state ? State.ASSEMBLED : inflow.state;
         boolean isTaken = true;
         try
         {
-            isTaken = isTooLong ? receiver.onTooLong(inflow.own) :
-                receiver.onMessage(inflow.connection, inflow.message, 0, inflow.length, isAgain);
+            isTaken = State.ASSEMBLED == inflow.state ?
+                receiver.onMessage(inflow.connection, inflow.message, 0, inflow.length, isAgain) :
+                receiver.onNotKept(inflow.own, State.TOO_LONG == inflow.state);
         }
         finally
         {

@@ -71,6 +71,12 @@ public final class MessageSender
         return loan.isWaiting();
     }
 
+    /** Whether the receiver took long to read the last message that had a buffer of the pool. */
+    public boolean isSlow()
+    {
+        return loan.isSlow();
+    }
+
     /**
      * Returns the buffer in which the caller may write a message from 0 on, and then {@link #commit} it. Returns null
      * while another message waits, or the pool has no room. In the latter case the caller asks again, or calls {@link

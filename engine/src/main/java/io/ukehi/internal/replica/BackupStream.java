@@ -3,10 +3,9 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.snapshot.SnapshotException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.MutableLong;
 
 /**
  * The state machine's records of the newest snapshot, from the first one on, for subscribers whose commands are no
@@ -26,13 +25,10 @@ public final class BackupStream implements StreamSource
 
     /** A subscriber that takes nothing for so long loses its place if another one wants it. */
     static final long PATIENCE_NS = 5_000_000_000L;
-    private static final long NEVER = Long.MIN_VALUE;
 
     private final Replica replica;
     private final ReadRate rate;
-    /** When each subscription has last had credit. */
-    private final Map<StreamSubscription, MutableLong> creditedNs = new LinkedHashMap<>();
-    private long polledNs;
+    private final List<StreamSubscription> subscriptions = new ArrayList<>();
 
     public BackupStream(final Replica replica, final ReadRate rate)
     {
@@ -48,7 +44,7 @@ public final class BackupStream implements StreamSource
         {
             return StreamCode.UNSUPPORTED;
         }
-        if (creditedNs.size() >= LIMIT)
+        if (subscriptions.size() >= LIMIT)
         {
             endStalled();
             return StreamCode.TOO_MANY;
@@ -58,7 +54,7 @@ public final class BackupStream implements StreamSource
         {
             return 0 == replica.snapshotIndex() ? StreamCode.POSITION_GONE : StreamCode.TOO_MANY;
         }
-        creditedNs.put(subscription, new MutableLong(NEVER));
+        subscriptions.add(subscription);
         subscription.position(records.index());
         subscription.state = records;
         return StreamCode.DATA;
@@ -66,22 +62,24 @@ public final class BackupStream implements StreamSource
 
     private void endStalled()
     {
-        creditedNs.forEach((subscription, atNs) ->
+        for (final StreamSubscription subscription : subscriptions)
         {
-            if (NEVER != atNs.get() && polledNs - atNs.get() >= PATIENCE_NS && !subscription.isEnding())
+            if (subscription.stalledNs() >= PATIENCE_NS)
             {
-                subscription.end(StreamCode.TOO_MANY, 0);
+                // The connection may have no room even for the end. The client then learns it when it asks.
+                subscription.isGone = true;
+                if (!subscription.isEnding())
+                {
+                    subscription.end(StreamCode.TOO_MANY, 0);
+                }
             }
-        });
+        }
     }
 
     @Override
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
         final StateRecords records = (StateRecords)subscription.state;
-        final MutableLong atNs = creditedNs.get(subscription);
-        atNs.set(NEVER == atNs.get() || subscription.hasCredit() ? nowNs : atNs.get());
-        polledNs = nowNs;
         if (!subscription.hasCredit())
         {
             return false;
@@ -135,6 +133,6 @@ public final class BackupStream implements StreamSource
     public void onClosed(final StreamSubscription subscription)
     {
         ((StateRecords)subscription.state).close();
-        creditedNs.remove(subscription);
+        subscriptions.remove(subscription);
     }
 }

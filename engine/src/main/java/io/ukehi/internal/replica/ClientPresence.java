@@ -6,4 +6,10 @@ public interface ClientPresence
 {
     /** Whether a client, by its session id, is connected. */
     boolean isPresent(long clientId);
+
+    /** Whether a client reads quickly, and a message to it waits for memory that other clients have. */
+    default boolean isWaitingForOthers(final long clientId)
+    {
+        return false;
+    }
 }

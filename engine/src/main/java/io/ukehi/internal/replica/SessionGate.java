@@ -442,7 +442,9 @@ public final class SessionGate
                 isAnyAway = true;
                 continue;
             }
-            final boolean isPresent = clients.isPresent(session.clientId()) && !isHoarding(session);
+            // A client cannot confirm a reply that this member holds back.
+            final boolean isPresent = clients.isPresent(session.clientId()) &&
+                (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
             if (isPresent && sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT)
             {

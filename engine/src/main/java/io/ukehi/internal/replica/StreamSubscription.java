@@ -25,6 +25,7 @@ final class StreamSubscription
     final long clientId;
     /** The client's number of this subscription. */
     final long id;
+    final BufferPool.Loan loan;
     /** What the source keeps with the subscription. */
     Object state;
     long sentBytes;
@@ -38,7 +39,6 @@ final class StreamSubscription
 
     private final StreamSink sink;
     private final BufferPool pool;
-    private final BufferPool.Loan loan;
     /** The copy of a long piece that is not sent to its end; null if there is none. */
     private DirectBuffer kept;
     private int keptLength;
@@ -51,6 +51,9 @@ final class StreamSubscription
     private StreamCode end;
     private boolean isAnswerDue = true;
     private long askedNs;
+    private boolean wasReady = true;
+    private long readyNs;
+    private long cycleNs;
 
     StreamSubscription(
         final StreamSink sink,
@@ -100,6 +103,18 @@ final class StreamSubscription
     long silenceNs(final long nowNs)
     {
         return isJustAsked ? 0 : nowNs - askedNs;
+    }
+
+    /** The client has credit in this cycle, and its connection has room. */
+    void onReady()
+    {
+        wasReady = true;
+    }
+
+    /** How long the client could not have taken anything, up to the last cycle. */
+    long stalledNs()
+    {
+        return cycleNs - readyNs;
     }
 
     /** Whether a piece is unfinished. Then the position stays until it is sent, or the subscription ends. */
@@ -255,6 +270,9 @@ final class StreamSubscription
     {
         askedNs = isJustAsked ? nowNs : askedNs;
         isJustAsked = false;
+        readyNs = wasReady ? nowNs : readyNs;
+        wasReady = false;
+        cycleNs = nowNs;
         if (null == end && !isAnswerDue)
         {
             return 0;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.LongHashSet;
 
 /**
  * The clients' subscriptions at a node. In each cycle another one is first, and each sends a limited number of bytes.
@@ -34,6 +35,8 @@ public final class Streams
     private final BufferPool pool;
     private final Map<SourceKind, StreamSource> sources = new EnumMap<>(SourceKind.class);
     private final ArrayList<StreamSubscription> subscriptions = new ArrayList<>();
+    /** A recall ends a subscription, and the client's next one must not wait with the quick ones. */
+    private final LongHashSet slowClients = new LongHashSet();
     private long cycleNs;
     private int turn;
     private boolean isHeldUp;
@@ -104,6 +107,10 @@ public final class Streams
             final StreamSubscription subscription =
                 new StreamSubscription(sink, pool, sources.get(kind), clientId, id, position);
             subscription.grant(credit);
+            if (slowClients.contains(clientId))
+            {
+                subscription.loan.beginAsSlow();
+            }
             final StreamCode code = subscription.source.onSubscribe(subscription, buffer, offset, length);
             if (StreamCode.DATA == code)
             {
@@ -190,7 +197,12 @@ public final class Streams
             final StreamSubscription subscription = subscriptions.get(turn + i < count ? turn + i : turn + i - count);
             final long before = subscription.sentBytes;
             subscription.isHeldUp = false;
-            if (left > 0 && sink.hasRoom(subscription.clientId))
+            final boolean hasRoom = sink.hasRoom(subscription.clientId);
+            if (hasRoom && subscription.hasCredit())
+            {
+                subscription.onReady();
+            }
+            if (left > 0 && hasRoom)
             {
                 final boolean wasWaiting = subscription.isWaitingForBuffer();
                 workCount += poll(subscription, nowNs);
@@ -248,6 +260,15 @@ public final class Streams
         ArrayListUtil.fastUnorderedRemove(subscriptions, place);
         removed.close();
         removed.source.onClosed(removed);
+        if (removed.loan.isSlow())
+        {
+            slowClients.removeIfLong(clientId -> !sink.isConnected(clientId));
+            slowClients.add(removed.clientId);
+        }
+        else
+        {
+            slowClients.remove(removed.clientId);
+        }
     }
 
     /** Whether something could not be sent in this cycle, so that the node has to look again soon. */

@@ -80,7 +80,7 @@ public final class ClientService implements ClientHandler
         this.gateway = gateway;
         this.admin = admin;
         this.errorCount = errorCount;
-        this.presence = clientId -> gateway.get().isPresent(clientId);
+        this.presence = new GatewayPresence(gateway);
         final ReadRate rate = new ReadRate(READ_BYTES_PER_SECOND);
         this.streams = new Streams(new GatewaySink(gateway), pool)
             .source(SourceKind.LOG, new LogSource(replica, rate))

@@ -16,6 +16,8 @@ final class ClientBacklog
 {
     /** A query that has been held for so long is refused. */
     static final long PATIENCE_NS = 10_000_000_000L;
+    /** Each client may have one query of this length held, however much of the shared room others have taken. */
+    private static final int OWN_QUERY_LENGTH = 512;
 
     /**
      * A query that may be answered, or one that is refused.
@@ -56,6 +58,9 @@ final class ClientBacklog
     private final ArrayDeque<Query> queries = new ArrayDeque<>(0);
     private final QueryRoom room;
     private int queriesLength;
+    /** The id of the query that was removed last, and since when it was held. */
+    private long removedId = -1;
+    private long removedSinceNs;
 
     ClientBacklog(final QueryRoom room)
     {
@@ -98,7 +103,8 @@ final class ClientBacklog
         final int offset,
         final int length)
     {
-        if (length > room.left || length > ClientGatewayConfig.HELD_QUERIES_LENGTH_OF_CLIENT - queriesLength)
+        final boolean isOwn = 0 == queriesLength && length <= OWN_QUERY_LENGTH;
+        if (!isOwn && length > room.left || length > ClientGatewayConfig.HELD_QUERIES_LENGTH_OF_CLIENT - queriesLength)
         {
             refuse(correlationId, QueryCode.REJECTED_BACK_PRESSURED);
             return;
@@ -108,7 +114,15 @@ final class ClientBacklog
         buffer.getBytes(offset, query);
         room.left -= length;
         queriesLength += length;
-        queries.add(new Query(correlationId, consistency, query, null, room.nowNs));
+        if (correlationId == removedId)
+        {
+            // Its answer was too long for the room that there was. The buffer that comes next is meant for it.
+            queries.addFirst(new Query(correlationId, consistency, query, null, removedSinceNs));
+        }
+        else
+        {
+            queries.add(new Query(correlationId, consistency, query, null, room.nowNs));
+        }
     }
 
     void refuse(final long correlationId, final QueryCode code)
@@ -128,6 +142,8 @@ final class ClientBacklog
         final int length = null == next.query ? 0 : next.query.length;
         room.left += length;
         queriesLength -= length;
+        removedId = next.correlationId;
+        removedSinceNs = next.sinceNs;
         // Otherwise a client that asks for more than it can read would get only answers that it has given up.
         return null == next.query || room.nowNs - next.sinceNs < PATIENCE_NS ?
             next : new Query(next.correlationId, null, null, QueryCode.REJECTED_BACK_PRESSURED, next.sinceNs);

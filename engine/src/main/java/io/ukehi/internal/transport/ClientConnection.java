@@ -106,6 +106,11 @@ final class ClientConnection
         refusedSequence = -1;
     }
 
+    boolean hasRoomForQuery()
+    {
+        return outbox.queryCount < ClientGatewayConfig.QUERY_LIMIT;
+    }
+
     /** Counts another waiting query, which came in a version of the schema. */
     void onQuery(final int version)
     {

@@ -84,7 +84,7 @@ final class ClientDispatcher implements MessageAssembler.Receiver
     }
 
     @Override
-    public boolean onTooLong(final DirectBuffer head)
+    public boolean onNotKept(final DirectBuffer head, final boolean isTooLong)
     {
         final ClientRequest request = adapter.readHead(head);
         if (null == request)
@@ -95,10 +95,13 @@ final class ClientDispatcher implements MessageAssembler.Receiver
         final ClientConnection client = senderOf(request);
         if (null != client && ClientRequest.Type.COMMAND == request.type)
         {
-            gateway.reject(request.clientId, request.correlationId, ReplyCode.REJECTED_TOO_LARGE);
+            client.waitingSequence = 0;
+            gateway.reject(request.clientId, request.correlationId,
+                isTooLong ? ReplyCode.REJECTED_TOO_LARGE : ReplyCode.REJECTED_BACK_PRESSURED);
             return true;
         }
-        return null == client || onQuery(client, handler, request.payload(null, 0, 0));
+        return null == client || refuseQuery(
+            client, request, isTooLong ? QueryCode.REJECTED_TOO_LARGE : QueryCode.REJECTED_BACK_PRESSURED);
     }
 
     /** Returns false if the same message must be offered again. */
@@ -241,17 +244,24 @@ final class ClientDispatcher implements MessageAssembler.Receiver
 
     private boolean onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
     {
-        final QueryCode code = client.outbox.queryCount >= ClientGatewayConfig.QUERY_LIMIT ?
-            QueryCode.REJECTED_BACK_PRESSURED : null == query.buffer ? QueryCode.REJECTED_TOO_LARGE : to.onQuery(query);
-        if (QueryCode.REJECTED_BACK_PRESSURED == code)
+        final QueryCode code = client.hasRoomForQuery() ? to.onQuery(query) : QueryCode.REJECTED_BACK_PRESSURED;
+        if (QueryCode.ANSWERED == code)
+        {
+            client.onQuery(query.version);
+            return true;
+        }
+        return QueryCode.REJECTED_BACK_PRESSURED != code && refuseQuery(client, query, code);
+    }
+
+    /** A refusal may have to wait in the outbox, so it counts as a query. Returns false if there is no room for it. */
+    private boolean refuseQuery(final ClientConnection client, final ClientRequest query, final QueryCode code)
+    {
+        if (!client.hasRoomForQuery())
         {
             return false;
         }
         client.onQuery(query.version);
-        if (QueryCode.ANSWERED != code)
-        {
-            gateway.queryReply(query.clientId, query.correlationId, code, 0, ClientGateway.NOTHING, 0, 0);
-        }
+        gateway.queryReply(query.clientId, query.correlationId, code, 0, ClientGateway.NOTHING, 0, 0);
         return true;
     }
 

@@ -323,6 +323,13 @@ public final class ClientGateway implements AutoCloseable
         return null != client && client.isHeardLately();
     }
 
+    /** Whether a client reads quickly, and a long message to it waits for memory that other clients have. */
+    public boolean isWaitingForOthers(final long clientId)
+    {
+        final ClientConnection client = connections.get(clientId);
+        return null != client && client.outbox.sender().isWaitingForBuffer() && !client.outbox.sender().isSlow();
+    }
+
     /**
      * Sets the leader. Tells every client if it has changed; cheap if it has not.
      *

@@ -43,9 +43,9 @@ final class Arrivals implements MessageAssembler.Receiver
     }
 
     @Override
-    public boolean onTooLong(final DirectBuffer head)
+    public boolean onNotKept(final DirectBuffer head, final boolean isTooLong)
     {
-        return heard.add("too long");
+        return heard.add(isTooLong ? "too long" : "no room");
     }
 
     @Override

@@ -96,6 +96,25 @@ class BufferPoolTest
     }
 
     @Test
+    void shouldLetSlowReadersFinishOneAfterAnother()
+    {
+        final BufferPool.Loan oldest = loan("oldest", LENGTH);
+        final List<BufferPool.Loan> loans = List.of(oldest, loan("second", LENGTH), loan("third", LENGTH));
+        for (int i = 1; i <= 10; i++)
+        {
+            loans.forEach(loan -> loan.take(LENGTH));
+            loans.forEach(loan -> loan.onProgress(BufferPool.MIN_PROGRESS / 2));
+            pool.doWork(i * BufferPool.RECALL_INTERVAL_NS);
+        }
+        assertFalse(recalled.contains("oldest"), recalled::toString);
+
+        loans.forEach(loan -> loan.take(LENGTH));
+        oldest.onProgress(1);
+        pool.doWork(11 * BufferPool.RECALL_INTERVAL_NS);
+        assertTrue(recalled.contains("oldest"), "a trickle does not keep a buffer");
+    }
+
+    @Test
     void shouldNeverHoldMoreThanItsLimitNorLendABufferTwice()
     {
         final Random random = new Random(1);

@@ -79,7 +79,23 @@ class MessagePartsTest
         assembler.doWork(2 * BufferPool.RECALL_INTERVAL_NS);
         deliverAll(other);
         deliverAll(one);
-        assertEquals(List.of("2:" + MAX_LENGTH, "1:7"), arrivals.heard);
+        assertEquals(List.of("2:" + MAX_LENGTH, "no room", "1:7"), arrivals.heard);
+    }
+
+    @Test
+    void shouldReportAWholeMessageThatLosesItsBufferWhileItWaits()
+    {
+        send(one, MAX_LENGTH);
+        send(other, MAX_LENGTH);
+        arrivals.isTaking = false;
+        deliverAll(one);
+        deliverAll(other);
+        assembler.doWork(BufferPool.RECALL_INTERVAL_NS);
+        assembler.doWork(2 * BufferPool.RECALL_INTERVAL_NS);
+        arrivals.isTaking = true;
+        deliverAll(one);
+        deliverAll(other);
+        assertEquals(List.of("no room", "2:" + MAX_LENGTH), arrivals.heard);
     }
 
     @Test

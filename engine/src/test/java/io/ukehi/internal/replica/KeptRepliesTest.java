@@ -35,6 +35,7 @@ class KeptRepliesTest
 
     private final InMemoryLog log = new InMemoryLog();
     private final InMemoryHardState hardState = new InMemoryHardState();
+    private ClientPresence clients = client -> true;
     private Replica replica;
     private long nowNs;
     private int appliedCount;
@@ -84,7 +85,7 @@ class KeptRepliesTest
         {
             nowNs += MS;
             replica.onCycle(nowNs, nowNs);
-            replica.gate().doWork(nowNs, client -> true);
+            replica.gate().doWork(nowNs, clients);
             replica.doWork();
             mostKeptBytes = Math.max(mostKeptBytes, replica.sessions().memory().keptBytes());
         }
@@ -179,6 +180,30 @@ class KeptRepliesTest
         }
         assertNull(session(1));
         assertTrue(replica.gate().open(99) > 0);
+    }
+
+    @Test
+    void shouldKeepASessionWhoseReplyTheMemberHoldsBack()
+    {
+        clients = new ClientPresence()
+        {
+            @Override
+            public boolean isPresent(final long clientId)
+            {
+                return true;
+            }
+
+            @Override
+            public boolean isWaitingForOthers(final long clientId)
+            {
+                return 1 == clientId;
+            }
+        };
+        lead(9);
+        crowd(9);
+        knock();
+        assertNull(session(2));
+        assertEquals(1, session(1).clientId());
     }
 
     @ParameterizedTest

@@ -140,8 +140,9 @@ class ReplicaSnapshotTest
         assertEquals(wal.lastIndex(), replica.appliedIndex());
     }
 
-    @Test
-    void shouldGiveThePlaceOfAStalledReaderOfTheSnapshotToAnother()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveThePlaceOfAStalledReaderOfTheSnapshotToAnother(final boolean isConnectionFull)
     {
         start();
         lead();
@@ -156,7 +157,13 @@ class ReplicaSnapshotTest
                 final int length)
             {
                 refused.add(StreamCode.TOO_MANY == code ? clientId : 0);
-                return SENT;
+                return hasRoom(clientId) ? SENT : LATER;
+            }
+
+            @Override
+            public boolean hasRoom(final long clientId)
+            {
+                return !isConnectionFull || clientId > BackupStream.LIMIT;
             }
 
             @Override
@@ -168,7 +175,8 @@ class ReplicaSnapshotTest
         streams.source(SourceKind.SNAPSHOT, new BackupStream(replica, new ReadRate(1 << 30)));
         final LongConsumer subscribe = clientId ->
         {
-            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, 0, new UnsafeBuffer(), 0, 0);
+            final int credit = isConnectionFull ? 1 : 0;
+            streams.onSubscribe(clientId, 1, SourceKind.SNAPSHOT, 0, credit, new UnsafeBuffer(), 0, 0);
             streams.doWork(nowNs);
         };
         LongStream.rangeClosed(1, BackupStream.LIMIT + 1).forEach(subscribe);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -358,5 +359,40 @@ class StreamsTest
         assertEquals(1, streams.count());
         cycle();
         assertEquals(0, streams.count());
+    }
+
+    @Test
+    void shouldNotLetASlowSubscriberReturnAsAQuickOne()
+    {
+        final UnsafeBuffer piece = new UnsafeBuffer(new byte[100_000]);
+        final StreamSource source = new StreamSource()
+        {
+            @Override
+            public StreamCode onSubscribe(
+                final StreamSubscription subscription, final DirectBuffer buffer, final int offset, final int length)
+            {
+                return StreamCode.DATA;
+            }
+
+            @Override
+            public boolean poll(final StreamSubscription subscription, final long nowNs)
+            {
+                return subscription.hasCredit() && subscription.sendOrKeep(2, piece, 0, piece.capacity());
+            }
+        };
+        streams = new Streams(link, new BufferPool(2L * BufferPool.capacityFor(piece.capacity())))
+            .source(SourceKind.LOG, source);
+        for (int i = 0; i < 200; i++)
+        {
+            // Six clients take one byte each, and subscribe again when the node has ended their subscription.
+            LongStream.rangeClosed(1, 6).forEach(id -> streams.onSubscribe(id, 1, SourceKind.LOG, 1, 1, piece, 0, 0));
+            nowNs += 100_000_000L;
+            cycle();
+        }
+
+        link.bytes = 0;
+        streams.onSubscribe(99, 1, SourceKind.LOG, 1, piece.capacity(), piece, 0, 0);
+        IntStream.range(0, 10).forEach(i -> cycle());
+        assertTrue(link.bytes >= piece.capacity(), link.bytes + " bytes");
     }
 }
