@@ -23,7 +23,6 @@ import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseHandler;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -38,7 +37,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class ClientCore implements ResponseHandler, MemberClusters.Listener
 {
-    private static final long CLOSE_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int CLOSE_ATTEMPTS = 500;
 
     final ClientStats stats = new ClientStats();
     final Listeners listeners = new Listeners();
@@ -363,16 +362,15 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         return queries.abandon() + session.lose();
     }
 
-    /** Without its Close the leader would keep the session and its locks, so a full stream gets a moment to drain. */
+    /** Without its Close the leader would keep the session and its locks, so a full stream gets time to drain. */
     private void sayGoodbye()
     {
-        final long startNs = clock.nanoTime();
         for (final Member member : members.all())
         {
-            while (member.wasAsked && Publication.BACK_PRESSURED == requests.close(member) &&
-                member == leader.member() && clock.nanoTime() - startNs < CLOSE_PATIENCE_NS)
+            int attempts = member == leader.member() ? CLOSE_ATTEMPTS : 1;
+            while (member.wasAsked && Publication.BACK_PRESSURED == requests.close(member) && --attempts > 0)
             {
-                idleStrategy.idle();
+                transport.port.pause();
             }
         }
     }

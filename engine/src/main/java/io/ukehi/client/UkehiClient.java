@@ -841,8 +841,8 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * Ends the session and frees the client's resources. One more {@link #poll} reports outstanding commands as
-     * unknown. If a listener calls this, it takes effect at the end of the poll. It waits up to 200 ms if the
-     * stream to the leader is full; after that the session ends by its timeout. Idempotent.
+     * unknown. If a listener calls this, it takes effect at the end of the poll. It waits up to half a second
+     * if the stream to the leader is full; after that the session ends by its timeout. Idempotent.
      */
     @Override
     public void close()

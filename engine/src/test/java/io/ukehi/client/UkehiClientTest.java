@@ -15,7 +15,10 @@ import io.ukehi.node.TestCluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -42,11 +45,8 @@ class UkehiClientTest extends FakeClusterTest
     @Test
     void shouldEndItsSessionThoughItsStreamIsFullWhenItCloses()
     {
-        final AtomicLong stoppedNs = new AtomicLong();
-        final UkehiClient client = cluster.connect(cluster.context().termLength(64 * 1024)
-            .nanoClock(() -> 0 == stoppedNs.get() ? System.nanoTime() : stoppedNs.get()));
+        final UkehiClient client = cluster.connect(cluster.context().termLength(64 * 1024));
         client.request(buffer, 0, buffer.capacity(), new ExpandableArrayBuffer());
-        stoppedNs.set(System.nanoTime());
         final FakeNode leader = cluster.node(2);
         leader.handler = FakeNode.SILENT;
         final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
@@ -55,8 +55,15 @@ class UkehiClientTest extends FakeClusterTest
             client.offer(command, 0, command.capacity());
             client.flush();
         }
-        client.close();
-        TestCluster.await(() -> leader.doWork() >= 0 && 1 == leader.closeCount);
+
+        final CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        TestCluster.await(() ->
+        {
+            IntStream.range(0, 100).forEach(i -> leader.doWork());
+            return 1 == leader.closeCount;
+        });
+        closing.join();
     }
 
     @Test

@@ -229,6 +229,12 @@ final class ClientHost
         {
         }
 
+        /** The world stands still meanwhile, so a Close that finds no room is lost. */
+        @Override
+        public void pause()
+        {
+        }
+
         @Override
         public IdleStrategy idleStrategy()
         {

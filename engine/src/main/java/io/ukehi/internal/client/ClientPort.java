@@ -68,6 +68,9 @@ public interface ClientPort extends AutoCloseable
     /** Sends what the outlets were given, unless another thread does. */
     void send();
 
+    /** Lets the network work for a millisecond, without calling the user's idle strategy. */
+    void pause();
+
     /** How the calls that wait do so. */
     IdleStrategy idleStrategy();
 
