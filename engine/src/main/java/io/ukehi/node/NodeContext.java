@@ -25,6 +25,8 @@ import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.statemachine.Sessions;
+import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.internal.transport.PeerEndpoint;
@@ -44,6 +46,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.Strings;
@@ -102,6 +105,11 @@ public final class NodeContext
                 case SLEEP -> new SleepingMillisIdleStrategy(1);
             };
         }
+    }
+
+    static
+    {
+        StorageAccess.wrapper = (context, wrapper) -> ((NodeContext)context).storageWrapper = wrapper;
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -1204,6 +1212,8 @@ public final class NodeContext
     /** Session time advances in steps, and a timeout must have several of them. */
     private static final long MIN_SESSION_TIMEOUT_NS = 4 * Sessions.MAX_STEP_NS;
 
+    /** See {@link StorageAccess}. */
+    UnaryOperator<Storage> storageWrapper = UnaryOperator.identity();
     private final Settings settings;
     private final Set<String> unknownNames = new TreeSet<>();
     private List<NodeAddress> addresses = List.of();

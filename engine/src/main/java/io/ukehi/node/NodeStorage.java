@@ -20,6 +20,7 @@ import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
+import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,8 +35,8 @@ final class NodeStorage
     private final NodeContext context;
     private final NanoClock clock;
     private final ErrorLog errors;
-    private FileStorage storage;
-    private FileStorage snapshotStorage;
+    private Storage storage;
+    private Storage snapshotStorage;
     MemberDirectory directory;
     private LogConfig logConfig;
     /** Volatile, for threads of the HTTP endpoint, which answer before the log is open. */
@@ -55,8 +56,10 @@ final class NodeStorage
     /** Takes the data directory for this process. */
     void lock()
     {
-        storage = FileStorage.open(Path.of(context.dataDirectoryName()));
-        snapshotStorage = FileStorage.open(Path.of(context.dataDirectoryName(), MemberDirectory.SNAPSHOT_DIRECTORY));
+        final Path path = Path.of(context.dataDirectoryName());
+        storage = context.storageWrapper.apply(FileStorage.open(path));
+        snapshotStorage =
+            context.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));
     }
 
     /** Opens log and snapshots. A long log takes minutes. */

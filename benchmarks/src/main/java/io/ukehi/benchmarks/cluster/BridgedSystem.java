@@ -6,6 +6,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.client.Member;
 import io.ukehi.internal.trial.EchoClient;
 import io.ukehi.internal.trial.EchoListener;
 import io.ukehi.node.UkehiNode;
@@ -34,6 +35,12 @@ final class BridgedSystem implements EchoSystem
     public String title()
     {
         return ukehi.title();
+    }
+
+    @Override
+    public boolean takesDiskModel()
+    {
+        return true;
     }
 
     @Override

@@ -1,29 +1,25 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.Stage;
-import io.ukehi.internal.trial.ForceProbe;
 import io.ukehi.internal.trial.LoadGenerator;
 import io.ukehi.internal.trial.LoadObserver;
 import io.ukehi.internal.trial.LoadResult;
+import io.ukehi.internal.trial.MachineWatch;
+import io.ukehi.internal.trial.WarmUp;
 import io.ukehi.log.Durability;
 import io.ukehi.node.LaunchException;
 import io.ukehi.node.NodeContext;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -43,6 +39,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** Not a power of two, as batches tend to be: each place in a batch has its turn. */
     private static final String STAGES_EVERY = "7";
     private static final int STALL_S = 10;
+    private static final int MODEL_FORCE_DEFAULT_US = 100;
     private static final String LOGS_NAME = "ukehi-bench";
 
     @Option(names = "--systems", split = ",", defaultValue = "aeron-echo,ukehi,aeron-cluster",
@@ -74,7 +71,9 @@ public final class ClusterBenchmark implements Callable<Integer>
     @Option(names = "--rounds", defaultValue = "5", description = "Every system is measured once in each round.")
     private int rounds;
 
-    @Option(names = "--warmup", defaultValue = "2", description = "Seconds before each measurement.")
+    @Option(names = "--warmup", defaultValue = "2", showDefaultValue = Visibility.NEVER,
+        description = "Seconds before each measurement. Default: until the JVMs' compilers are quiet, from 2 to " +
+            WarmUp.LONGEST_S + ".")
     private int warmupS;
 
     @Option(names = "--seconds", defaultValue = "3", description = "Seconds of each measurement.")
@@ -95,6 +94,16 @@ public final class ClusterBenchmark implements Callable<Integer>
         description = "Of the logs, which come and go in a directory " + LOGS_NAME + " within it. Several, on disks " +
             "of their own, are for one member each.")
     private List<Path> directories;
+
+    @Option(names = "--model-fsync", paramLabel = "MICROSECONDS",
+        description = "Gives each of Ukehi's members a modelled disk of its own, on which an fsync takes so long. " +
+            "The logs are in /dev/shm, and nothing is durable.")
+    private Integer modelForceUs;
+
+    @Option(names = "--model-writes", paramLabel = "PER_SECOND",
+        description = "The modelled disk completes at most so many writes a second, as a cloud volume does. Alone it " +
+            "implies --model-fsync " + MODEL_FORCE_DEFAULT_US + ".")
+    private Integer modelWrites;
 
     @Option(names = "--port", defaultValue = "23000", description = "First of 100 ports.")
     private int basePort;
@@ -182,6 +191,10 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             prepareStages();
         }
+        if (null != disk())
+        {
+            prepareModel();
+        }
         if (!groupCounts.isEmpty())
         {
             return callWithGroups();
@@ -203,19 +216,11 @@ public final class ClusterBenchmark implements Callable<Integer>
                 }
             }
         }
+        measureFloors();
         table.print(System.out);
         if (isWithStages)
         {
             printStages();
-        }
-        if (durabilities.stream().anyMatch(durability -> Durability.ASYNC != durability))
-        {
-            System.out.println();
-            printForces(1);
-            if (nodes > directories.size())
-            {
-                printForces(Math.ceilDiv(nodes, directories.size()));
-            }
         }
         if (null != output)
         {
@@ -225,22 +230,48 @@ public final class ClusterBenchmark implements Callable<Integer>
         return !isCheck || new Check(table).run(System.out) ? 0 : 1;
     }
 
-    /** What the disk itself takes. Members that share it also wait for each other's forces. */
-    private void printForces(final int writers) throws Exception
+    private void measureFloors() throws Exception
     {
-        final Path directory = Files.createDirectories(logDirectories().getFirst());
-        final Callable<Histogram> probe = () -> ForceProbe.timesNs(directory, 4096);
-        final Histogram sum = new Histogram(3);
-        try (ExecutorService threads = Executors.newFixedThreadPool(writers))
+        final boolean isSynced = durabilities.stream().anyMatch(durability -> Durability.ASYNC != durability);
+        for (final ClusterSettings.Layout layout : layouts)
         {
-            for (final Future<Histogram> times : threads.invokeAll(Collections.nCopies(writers, probe)))
+            final Floor floor = Floor.measure(settings(layout, Durability.ASYNC), isSynced, System.out);
+            table.results().keySet().stream().filter(scenario -> layout == scenario.layout()).forEach(scenario ->
+                systems.stream().map(Systems::named).forEach(system -> table.floorUs(
+                    scenario, system.title(), system.floorUs(settings(layout, scenario.durability()), floor))));
+        }
+    }
+
+    /** Null for the real disks. */
+    private DiskModel disk()
+    {
+        return null == modelForceUs && null == modelWrites ? null : new DiskModel(
+            null == modelForceUs ? MODEL_FORCE_DEFAULT_US : modelForceUs, null == modelWrites ? 0 : modelWrites);
+    }
+
+    private void prepareModel()
+    {
+        if (disk().forceUs() < 0 || null != modelWrites && modelWrites < 1 || isGiven("--directory") || isCheck)
+        {
+            throw new ParameterException(spec.commandLine(), "--model-fsync must be 0 or more, and --model-writes 1 " +
+                "or more. A modelled disk goes with neither --directory nor --check");
+        }
+        directories = List.of(DiskModel.DIRECTORY);
+        systems = null != peers || isWithStages || isGiven("--systems") ? systems : List.of("ukehi");
+        durabilities = isGiven("--durability") ? durabilities : List.of(Durability.BATCH);
+        for (final String system : systems)
+        {
+            if (!Systems.named(system).takesDiskModel())
             {
-                sum.add(times.get());
+                throw new ParameterException(spec.commandLine(), system + " writes its files itself, so it cannot " +
+                    "use a modelled disk: leave it out of --systems");
             }
         }
-        System.out.printf("a bare force of 4 KiB on this disk%s: p50 %.1f us, p99 %.1f us (%d of them)%n",
-            1 == writers ? "" : ", " + writers + " writers at once", sum.getValueAtPercentile(50) / 1e3,
-            sum.getValueAtPercentile(99) / 1e3, sum.getTotalCount());
+    }
+
+    private boolean isGiven(final String option)
+    {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     private void printStages()
@@ -270,7 +301,7 @@ public final class ClusterBenchmark implements Callable<Integer>
                 "--stages needs all members in this process, and goes with none of --processes, --failover, " +
                 "--idle-share and --check");
         }
-        if (null == peers && !spec.commandLine().getParseResult().hasMatchedOption("--systems"))
+        if (null == peers && !isGiven("--systems"))
         {
             systems = List.of("ukehi-one-thread", "ukehi-two-threads", "ukehi");
         }
@@ -319,7 +350,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** A cluster at rest needs longer times than the options' defaults. */
     private int idleSeconds(final String option, final int value)
     {
-        return spec.commandLine().getParseResult().hasMatchedOption(option) ? value : IdleShare.DEFAULT_S;
+        return isGiven(option) ? value : IdleShare.DEFAULT_S;
     }
 
     private Integer callWithGroups() throws Exception
@@ -344,7 +375,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     {
         return new ClusterSettings(
             nodes, layout, durability, idle, isIpcClient && ClusterSettings.Layout.ONE == layout,
-            logDirectories(), AERON_DIRECTORY, basePort, electionTimeoutMs);
+            logDirectories(), AERON_DIRECTORY, basePort, electionTimeoutMs, disk());
     }
 
     /** Emptied for each cluster: never what the user named, who may have other things there. */
@@ -396,12 +427,13 @@ public final class ClusterBenchmark implements Callable<Integer>
     private List<Scenario> scenarios(final ClusterSettings settings)
     {
         final List<Scenario> scenarios = new ArrayList<>();
+        final DiskModel disk = settings.disk();
         for (final int length : lengths)
         {
             outstanding.stream().filter(count -> count > 0).forEach(count ->
-                scenarios.add(new Scenario(settings.layout(), settings.durability(), length, count, 0)));
+                scenarios.add(new Scenario(settings.layout(), settings.durability(), disk, length, count, 0)));
             rates.stream().filter(rate -> rate > 0).forEach(rate ->
-                scenarios.add(new Scenario(settings.layout(), settings.durability(), length, 0, rate)));
+                scenarios.add(new Scenario(settings.layout(), settings.durability(), disk, length, 0, rate)));
         }
         return scenarios;
     }
@@ -416,9 +448,16 @@ public final class ClusterBenchmark implements Callable<Integer>
             null == stages ? LoadObserver.NONE : stages);
         final long warmupNs = TimeUnit.SECONDS.toNanos(warmupS);
         final long measureNs = TimeUnit.SECONDS.toNanos(measureS);
-        final LoadResult result = scenario.perSecond() > 0 ?
-            load.openLoop(scenario.perSecond(), warmupNs, measureNs) :
-            load.closedLoop(scenario.outstanding(), warmupNs, measureNs);
+        // The check's stored ratios come from a warm-up of a fixed length.
+        final WarmUp warmUp = isCheck || isGiven("--warmup") ? WarmUp.fixed(warmupNs) : WarmUp.untilQuiet(warmupNs);
+        final LoadResult result;
+        try (MachineWatch machine = new MachineWatch(warmUp, cluster.processes(), settings.directories()))
+        {
+            load.watchedBy(machine);
+            result = scenario.perSecond() > 0 ?
+                load.openLoop(scenario.perSecond(), warmupNs, measureNs) :
+                load.closedLoop(scenario.outstanding(), warmupNs, measureNs);
+        }
         // A stall that began in the warm-up leaves no command of the measured time unanswered.
         if (scenario.outstanding() > 0 && measureS >= STALL_S &&
             (0 == result.perSecond() || result.unanswered() >= scenario.outstanding()))

@@ -23,6 +23,7 @@ import org.agrona.concurrent.IdleStrategy;
  * @param aeronDirectory  to which the name of each driver is appended.
  * @param basePort        first of 100 ports.
  * @param electionTimeoutMs shortest election timeout in milliseconds, 0 for the system's default.
+ * @param disk            the model of each member's disk; null for the real disks.
  */
 record ClusterSettings(
     int nodes,
@@ -33,7 +34,8 @@ record ClusterSettings(
     List<Path> directories,
     String aeronDirectory,
     int basePort,
-    int electionTimeoutMs)
+    int electionTimeoutMs,
+    DiskModel disk)
 {
     /** How many media drivers there are. */
     enum Layout
@@ -86,7 +88,7 @@ record ClusterSettings(
     {
         final String joined = directories.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         return Stream.<Object>of(
-            nodes, layout, durability, idle, isIpcClient, joined, aeronDirectory, basePort, electionTimeoutMs)
+            nodes, layout, durability, idle, isIpcClient, joined, aeronDirectory, basePort, electionTimeoutMs, disk)
             .map(String::valueOf).toList();
     }
 
@@ -102,6 +104,7 @@ record ClusterSettings(
             Stream.of(arguments.get(5).split(File.pathSeparator)).map(Path::of).toList(),
             arguments.get(6),
             Integer.parseInt(arguments.get(7)),
-            Integer.parseInt(arguments.get(8)));
+            Integer.parseInt(arguments.get(8)),
+            DiskModel.parse(arguments.get(9)));
     }
 }

@@ -206,6 +206,12 @@ final class EchoCluster implements EchoClient
         return client.leaderId();
     }
 
+    /** The members' own processes; none if they run in this one. */
+    List<ProcessHandle> processes()
+    {
+        return processes.stream().map(Process::toHandle).toList();
+    }
+
     /** Leaves the members alone. Nothing may be offered or polled afterwards. */
     void closeClient()
     {

@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.trial.EchoClient;
+import io.ukehi.log.Durability;
 
 /**
  * A replicated echo service: members, each in this process or one of its own, and a client. Every system is asked to
@@ -34,6 +35,19 @@ interface EchoSystem
     default boolean hasStages()
     {
         return false;
+    }
+
+    /** Whether its members can use a {@link DiskModel}. */
+    default boolean takesDiskModel()
+    {
+        return false;
+    }
+
+    /** The least latency of a command: a round trip to the leader, one to a follower, and the follower's fsync. */
+    default double floorUs(final ClusterSettings settings, final Floor floor)
+    {
+        return floor.roundTripUs() * (memberCount(settings) > 1 ? 2 : 1) +
+            (Durability.ASYNC == settings.durability() ? 0 : floor.forceUs());
     }
 
     /** Who runs its members, where they are in this process. */

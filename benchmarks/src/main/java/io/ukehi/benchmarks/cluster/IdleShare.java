@@ -1,18 +1,13 @@
 package io.ukehi.benchmarks.cluster;
 
-import java.io.File;
-import java.io.IOException;
+import io.ukehi.internal.trial.CompilerTime;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * How much of a processor the members of a cluster take that has no client. It counts all threads of their processes.
- * The JVM's compilers work for minutes after a start, so it also prints their part, where Linux tells it.
+ * The JVM's compilers work for minutes after a start, so it also prints their part.
  */
 final class IdleShare
 {
@@ -36,29 +31,25 @@ final class IdleShare
             cluster.closeClient();
             final List<ProcessHandle> processes =
                 isProcessEach ? ProcessHandle.current().children().toList() : List.of(ProcessHandle.current());
+            final CompilerTime compilers = new CompilerTime(processes);
             // Loads the classes that measure, which would count otherwise.
-            compilerTimesNs(processes);
+            compilers.totalNs();
             cpuTimeNs(processes);
             rest(system, cluster, warmupS);
-            final Map<File, Long> compilersBefore = compilerTimesNs(processes);
+            final long compiledBeforeNs = compilers.totalNs();
             final long cpuBeforeNs = cpuTimeNs(processes);
             final long beganNs = System.nanoTime();
             rest(system, cluster, measureS);
             final double percentNs = (System.nanoTime() - beganNs) / 100.0;
             final long cpuNs = cpuTimeNs(processes) - cpuBeforeNs;
-            final Map<File, Long> compilers = compilerTimesNs(processes);
-            compilers.replaceAll((thread, timeNs) -> timeNs - compilersBefore.getOrDefault(thread, 0L));
-            final long compilersNs = compilers.values().stream().mapToLong(Long::longValue).sum();
+            final long compilersNs = compilers.totalNs() - compiledBeforeNs;
 
             out.printf("%s: %d members in %s, no client, idle strategy %s, for %d s from %d s after the start%n",
                 system.title(), system.memberCount(settings),
                 1 == processes.size() ? "one process" : processes.size() + " processes",
                 null == settings.idle() ? "not set" : settings.idle(), measureS, warmupS);
             out.printf("  all threads together: %.2f %% of a processor%n", cpuNs / percentNs);
-            if (!compilers.isEmpty())
-            {
-                out.printf("  of that, the JVM's compilers: %.2f %%%n", compilersNs / percentNs);
-            }
+            out.printf("  of that, the JVM's compilers: %.2f %%%n", compilersNs / percentNs);
         }
     }
 
@@ -80,32 +71,5 @@ final class IdleShare
         return processes.stream().mapToLong(process -> process.info().totalCpuDuration().orElseThrow(() ->
             new IllegalStateException("process " + process.pid() + " has ended, or its processor time is unknown"))
             .toNanos()).sum();
-    }
-
-    /** The processor time of each compiler thread, by its directory in /proc. Empty on other systems than Linux. */
-    private static Map<File, Long> compilerTimesNs(final List<ProcessHandle> processes)
-    {
-        final Map<File, Long> times = new HashMap<>();
-        for (final ProcessHandle process : processes)
-        {
-            final File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
-            for (final File thread : null == threads ? new File[0] : threads)
-            {
-                try
-                {
-                    final Path directory = thread.toPath();
-                    if (Files.readString(directory.resolve("comm")).contains("Compiler"))
-                    {
-                        final String statistics = Files.readString(directory.resolve("schedstat"));
-                        times.put(thread, Long.parseLong(statistics.split(" ")[0]));
-                    }
-                }
-                catch (final IOException ignore)
-                {
-                    // The thread has just ended, or this kernel keeps no such statistics.
-                }
-            }
-        }
-        return times;
     }
 }

@@ -48,7 +48,8 @@ final class Pictures
         }
         final Set<Scenario> groups = new LinkedHashSet<>();
         table.results().keySet().forEach(scenario ->
-            groups.add(new Scenario(scenario.layout(), scenario.durability(), scenario.length(), 0, 0)));
+            groups.add(
+                new Scenario(scenario.layout(), scenario.durability(), scenario.disk(), scenario.length(), 0, 0)));
         for (final Scenario group : groups)
         {
             drawAgainst(group, "latency-against-rate", "99th percentile against the rate asked for",

@@ -5,6 +5,7 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
+import io.ukehi.internal.client.Member;
 import io.ukehi.internal.trial.EchoClient;
 import io.ukehi.internal.trial.EchoListener;
 import java.nio.ByteOrder;
@@ -32,6 +33,19 @@ final class RawAeronSystem implements EchoSystem
     public int memberCount(final ClusterSettings settings)
     {
         return 1;
+    }
+
+    /** It has no log. */
+    @Override
+    public boolean takesDiskModel()
+    {
+        return true;
+    }
+
+    @Override
+    public double floorUs(final ClusterSettings settings, final Floor floor)
+    {
+        return floor.roundTripUs();
     }
 
     private static String channel(final ClusterSettings settings, final int memberId)

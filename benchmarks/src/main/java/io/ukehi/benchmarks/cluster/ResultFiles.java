@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.trial.LoadResult;
+import io.ukehi.internal.trial.MachineFigures;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,7 +32,7 @@ final class ResultFiles
             {
                 for (final LoadResult run : runs)
                 {
-                    json.println(line(scenario, system, run));
+                    json.println(line(scenario, system, run, table.floorUs(scenario, system)));
                 }
             }));
         }
@@ -65,20 +66,26 @@ final class ResultFiles
     {
         final String driver = ClusterSettings.Layout.ONE == scenario.layout() ? "one-driver" : "driver-per-node";
         final String synced = Durability.ASYNC == scenario.durability() ? "unsynced" : "synced";
+        final String disk = null == scenario.disk() ? "" : "-modelled-disk";
         final String load = scenario.perSecond() > 0 ?
             scenario.perSecond() + "-per-s" : scenario.outstanding() + "-outstanding";
-        return driver + "-" + synced + "-" + scenario.length() + "B-" + load;
+        return driver + "-" + synced + disk + "-" + scenario.length() + "B-" + load;
     }
 
-    private static String line(final Scenario scenario, final String system, final LoadResult run)
+    private static String line(final Scenario scenario, final String system, final LoadResult run, final double floorUs)
     {
+        final MachineFigures machine = run.machine();
         return String.format(Locale.ROOT,
             "{\"system\":\"%s\",\"drivers\":\"%s\",\"durability\":\"%s\",\"length\":%d,\"outstanding\":%d," +
             "\"rate\":%d,\"p50Us\":%.1f,\"p99Us\":%.1f,\"p999Us\":%.1f,\"maxUs\":%.1f,\"perSecond\":%.0f," +
-            "\"unanswered\":%d,\"bytesPerCommand\":%.2f,\"collections\":%d,\"cpuNsPerCommand\":%.0f}",
+            "\"unanswered\":%d,\"bytesPerCommand\":%.2f,\"collections\":%d,\"cpuNsPerCommand\":%.0f," +
+            "\"disk\":\"%s\",\"floorUs\":%.1f,\"writesPerSecond\":%.0f,\"flushesPerSecond\":%.0f," +
+            "\"stillShare\":%.4f,\"compilerShare\":%.4f,\"warmUpS\":%.1f}",
             system, scenario.layout(), scenario.durability(), scenario.length(), scenario.outstanding(),
             scenario.perSecond(), run.micros(50), run.micros(99), run.micros(99.9), run.micros(100), run.perSecond(),
             run.unanswered(), run.bytesPerCommand(), run.collections(),
-            run.cpuNsPerCommand());
+            run.cpuNsPerCommand(), null == scenario.disk() ? "real" : scenario.disk().title(), floorUs,
+            machine.writesPerSecond(), machine.flushesPerSecond(), machine.stillShare(), machine.compilerShare(),
+            machine.warmUpNs() / 1e9).replace(":NaN", ":null");
     }
 }

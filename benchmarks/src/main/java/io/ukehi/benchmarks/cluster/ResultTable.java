@@ -1,8 +1,10 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.trial.LoadResult;
+import io.ukehi.internal.trial.MachineFigures;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,12 +14,24 @@ import java.util.function.ToDoubleFunction;
 final class ResultTable
 {
     private final Map<Scenario, Map<String, List<LoadResult>>> results = new LinkedHashMap<>();
+    private final Map<List<Object>, Double> floorsUs = new HashMap<>();
 
     void add(final Scenario scenario, final String system, final LoadResult result)
     {
         results.computeIfAbsent(scenario, ignore -> new LinkedHashMap<>())
             .computeIfAbsent(system, ignore -> new ArrayList<>())
             .add(result);
+    }
+
+    void floorUs(final Scenario scenario, final String system, final double us)
+    {
+        floorsUs.put(List.of(scenario, system), us);
+    }
+
+    /** NaN if it was not measured. */
+    double floorUs(final Scenario scenario, final String system)
+    {
+        return floorsUs.getOrDefault(List.of(scenario, system), Double.NaN);
     }
 
     Map<Scenario, Map<String, List<LoadResult>>> results()
@@ -43,15 +57,29 @@ final class ResultTable
         results.forEach((scenario, systems) ->
         {
             out.printf("%n%s (medians of %d)%n", scenario.title(), systems.values().iterator().next().size());
-            out.printf("  %-20s %10s %10s %10s %10s %11s %9s %8s %3s %7s  %s%n", "", "p50 us", "p99 us", "p99.9 us",
-                "max us", "echoes/s", "lost", "B/cmd", "gc", "cpu ns", "p50, p99, rate: ratio to " + Systems.REFERENCE);
+            out.printf("  %-20s %10s %10s %10s %10s %11s %9s %8s %3s %7s  %5s %5s %5s %8s %8s %8s %6s %6s%n", "",
+                "p50 us", "p99 us", "p99.9 us", "max us", "echoes/s", "lost", "B/cmd", "gc", "cpu ns", "p50 x", "p99 x",
+                "/s x", "floor us", "wr/cmd", "still %", "jit %", "warm s");
             systems.keySet().forEach(system -> printRow(out, scenario, system));
         });
+        out.printf("%nx: ratio to %s. floor: bare round trips and an fsync. wr/cmd: disk writes for a command, " +
+            "with one for each fsync.%nstill: time in which the machine stood still. jit: share of one CPU that the " +
+            "JVMs' compilers took. warm: the warm-up.%n", Systems.REFERENCE);
+        if (results.entrySet().stream().anyMatch(entry -> entry.getValue().keySet().stream()
+            .anyMatch(system -> stillShare(entry.getKey(), system) >= MachineFigures.SPOILING_SHARE)))
+        {
+            out.println(MachineFigures.SPOILT_NOTE);
+        }
+    }
+
+    private double stillShare(final Scenario scenario, final String system)
+    {
+        return median(scenario, system, run -> run.machine().stillShare());
     }
 
     private void printRow(final PrintStream out, final Scenario scenario, final String system)
     {
-        out.printf("  %-20s %10.1f %10.1f %10.1f %10.1f %11.0f %9.0f %8.1f %3.0f %7.0f  %5.2f %5.2f %5.2f%n", system,
+        out.printf("  %-20s %10.1f %10.1f %10.1f %10.1f %11.0f %9.0f %8.1f %3.0f %7.0f  %5.2f %5.2f %5.2f", system,
             median(scenario, system, run -> run.micros(50)),
             median(scenario, system, run -> run.micros(99)),
             median(scenario, system, run -> run.micros(99.9)),
@@ -64,6 +92,12 @@ final class ResultTable
             ratio(scenario, system, Systems.REFERENCE, run -> run.micros(50)),
             ratio(scenario, system, Systems.REFERENCE, run -> run.micros(99)),
             ratio(scenario, system, Systems.REFERENCE, LoadResult::perSecond));
+        out.printf(" %8.0f %8.3f %8s %6.1f %6.0f%n",
+            floorUs(scenario, system),
+            median(scenario, system, LoadResult::writesPerCommand),
+            MachineFigures.stillText(stillShare(scenario, system)),
+            median(scenario, system, run -> 100 * run.machine().compilerShare()),
+            median(scenario, system, run -> run.machine().warmUpNs() / 1e9));
     }
 
     /** Of a system's median to another's. */

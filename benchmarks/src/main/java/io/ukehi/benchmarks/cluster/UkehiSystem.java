@@ -3,7 +3,9 @@ package io.ukehi.benchmarks.cluster;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.internal.client.Member;
 import io.ukehi.internal.security.Authority;
+import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.internal.trial.EchoClient;
 import io.ukehi.internal.trial.EchoListener;
 import io.ukehi.internal.trial.EchoStateMachine;
@@ -80,6 +82,20 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
         return null == reads;
     }
 
+    @Override
+    public boolean takesDiskModel()
+    {
+        return true;
+    }
+
+    /** A read needs no disk, and with a lease no other member. */
+    @Override
+    public double floorUs(final ClusterSettings settings, final Floor floor)
+    {
+        return null == reads ? EchoSystem.super.floorUs(settings, floor) :
+            floor.roundTripUs() * (Consistency.LEASE == reads || 1 == settings.nodes() ? 1 : 2);
+    }
+
     /** What all members of Ukehi have in common. Each chooses its own way to wait, unless the user has chosen one. */
     static NodeContext commonContext(final ClusterSettings settings, final String title, final int memberId)
     {
@@ -92,6 +108,11 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
         if (!Boolean.getBoolean(Drivers.DEFAULTS))
         {
             context.snapshotEntries(0).snapshotLength(SNAPSHOT_INTERVAL_LENGTH);
+        }
+        if (null != settings.disk())
+        {
+            final ModelledDisk disk = new ModelledDisk(settings.disk());
+            StorageAccess.wrapper.accept(context, files -> new ModelledStorage(files, disk));
         }
         if (settings.electionTimeoutMs() > 0)
         {

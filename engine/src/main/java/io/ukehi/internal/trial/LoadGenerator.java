@@ -42,6 +42,8 @@ public final class LoadGenerator
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     private final OperatingSystemMXBean process =
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
+    /** Null if nobody watches the machine. */
+    private MachineWatch machine;
     private long drainNs = TimeUnit.SECONDS.toNanos(2);
     /** 0 in an open loop. */
     private int outstanding;
@@ -93,6 +95,13 @@ public final class LoadGenerator
         return this;
     }
 
+    /** Lets a watch prolong the warm-up, and add its figures to the result. Returns this. */
+    public LoadGenerator watchedBy(final MachineWatch watch)
+    {
+        machine = watch;
+        return this;
+    }
+
     /** Keeps so many commands under way: with 1, the latency; with many, the highest rate. */
     public LoadResult closedLoop(final int count, final long warmupNs, final long measureNs)
     {
@@ -119,9 +128,14 @@ public final class LoadGenerator
         givenUpToNs = lastStampNs;
         long nowNs = startNs;
         boolean isWanted = true;
-        while (isWanted && nowNs - startNs < warmupNs)
+        if (null != machine)
         {
-            begin(nowNs, Math.min(SLICE_NS, startNs + warmupNs - nowNs), true);
+            machine.start();
+        }
+        while (isWanted && (nowNs - startNs < warmupNs || null != machine && !machine.isWarm()))
+        {
+            final long leftNs = startNs + warmupNs - nowNs;
+            begin(nowNs, leftNs > 0 ? Math.min(SLICE_NS, leftNs) : SLICE_NS, true);
             nowNs = slice(measureToNs);
             isWanted = observer.onTick(nowNs);
         }
@@ -211,6 +225,10 @@ public final class LoadGenerator
         collectionsBefore = collectionCount();
         cpuBeforeNs = process.getProcessCpuTime();
         allocatedBefore = threads.getTotalThreadAllocatedBytes();
+        if (null != machine)
+        {
+            machine.onMeasuring();
+        }
     }
 
     private long collectionCount()
@@ -228,8 +246,13 @@ public final class LoadGenerator
         final long allocated = threads.getTotalThreadAllocatedBytes() - allocatedBefore;
         final long cpuNs = process.getProcessCpuTime() - cpuBeforeNs;
         final long collections = collectionCount() - collectionsBefore;
+        if (null != machine)
+        {
+            machine.onMeasured();
+        }
         drain();
         final long durationNs = measureToNs - measureFromNs;
+        final MachineFigures figures = null == machine ? MachineFigures.UNKNOWN : machine.figures();
         return new LoadResult(
             histogram.copy(),
             durationNs,
@@ -237,7 +260,8 @@ public final class LoadGenerator
             Math.max(0, expected - histogram.getTotalCount()) + unsentCount(),
             (double)allocated / Math.max(1, receivedInTime),
             collections,
-            (double)cpuNs / Math.max(1, receivedInTime));
+            (cpuNs + figures.othersCpuShare() * durationNs) / Math.max(1, receivedInTime),
+            figures);
     }
 
     /** Sends in the first half of the time what is still due, and waits for all echoes. */

@@ -25,12 +25,14 @@ import org.json.JSONObject;
  * @param rate        commands due each second in all clients; 0 in a closed loop.
  * @param perSecond   answers a second.
  * @param unanswered  commands that were due and got no answer. The histogram lacks them.
+ * @param stillShare  of the time in which the client's machine stood still, from 0 to 1; the highest of several
+ *                    clients. NaN in a report of 0.3.0 or before.
  * @param histogram   latency in nanoseconds, from when a command was due.
  * @param timeline    what happened when.
  */
 record LoadReport(
-    Work work, List<String> runs, long outstanding, long rate, double perSecond, long unanswered, Histogram histogram,
-    Timeline timeline)
+    Work work, List<String> runs, long outstanding, long rate, double perSecond, long unanswered, double stillShare,
+    Histogram histogram, Timeline timeline)
 {
     private static final int VERSION = 1;
     /** Rates may be added only if the clients loaded the cluster together for this share of their time. */
@@ -125,7 +127,8 @@ record LoadReport(
         sum.add(other.histogram);
         return new LoadReport(work, Stream.concat(runs.stream(), other.runs.stream()).toList(),
             outstanding + other.outstanding, rate + other.rate, perSecond + other.perSecond,
-            unanswered + other.unanswered, sum, timeline.plus(other.timeline));
+            unanswered + other.unanswered, Math.max(stillShare, other.stillShare), sum,
+            timeline.plus(other.timeline));
     }
 
     /** For people, such as "ukehi: puts of 64 bytes, 1 under way". */
@@ -155,6 +158,7 @@ record LoadReport(
             "leaderChanges", timeline.leaderChanges, "beganMs", timeline.beganMs, "durationMs", timeline.durationMs,
             "firstIndex", timeline.firstIndex, "lastIndex", timeline.lastIndex,
             "stepMs", timeline.stepMs, "highestNs", timeline.highestNs,
+            "stillShare", Double.isNaN(stillShare) ? null : Math.round(stillShare * 1e4) / 1e4,
             "histogram", Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)));
     }
 
@@ -176,6 +180,7 @@ record LoadReport(
                 json.getInt("length")),
             IntStream.range(0, runs.length()).mapToObj(runs::getString).toList(),
             json.getLong("outstanding"), json.getLong("rate"), json.getDouble("perSecond"), json.getLong("unanswered"),
+            json.optDouble("stillShare"),
             Histogram.decodeFromCompressedByteBuffer(
                 ByteBuffer.wrap(Base64.getDecoder().decode(json.getString("histogram"))), LoadGenerator.LONGEST_NS),
             new Timeline(json.getLong("beganMs"), json.getLong("durationMs"), json.getLong("stepMs"),

@@ -66,8 +66,8 @@ public final class LoadRun
         names = "--warm-up",
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
-        description = "How long the load runs before that, while the JVMs compile their code. Default: " +
-            WARM_UP_DEFAULT_S + ".")
+        description = "How long the load runs before that, while the JVMs compile their code. Default: until the " +
+            "client's compilers are quiet, from " + WARM_UP_DEFAULT_S + " to " + WarmUp.LONGEST_S + ".")
     private Integer warmUpSeconds;
 
     @Option(
@@ -171,11 +171,15 @@ public final class LoadRun
         final IdleStrategy own = 0 == window ? null : client.idleStrategy();
         final LoadMonitor monitor;
         final LoadResult result;
-        try (ExecutorService printer = Executors.newSingleThreadExecutor())
+        final WarmUp warmUp =
+            null == at && null == warmUpSeconds ? WarmUp.untilQuiet(warmUpNs()) : WarmUp.fixed(warmUpNs());
+        try (ExecutorService printer = Executors.newSingleThreadExecutor();
+            MachineWatch machine = new MachineWatch(warmUp, List.of(), List.of()))
         {
             monitor = new LoadMonitor(client, seconds, System.out, printer, stop::isAsked);
             final LoadGenerator load =
-                new LoadGenerator(client, length, null == own ? YieldingIdleStrategy.INSTANCE : own, monitor);
+                new LoadGenerator(client, length, null == own ? YieldingIdleStrategy.INSTANCE : own, monitor)
+                .watchedBy(machine);
             final long measureNs = TimeUnit.SECONDS.toNanos(seconds);
             result = 0 == window ?
                 load.openLoop(perSecond, warmUpNs(), measureNs) : load.closedLoop(window, warmUpNs(), measureNs);
@@ -191,7 +195,8 @@ public final class LoadRun
             return false;
         }
         output.write(List.of(new LoadReport(work, List.of(UUID.randomUUID().toString()), window, perSecond,
-            result.perSecond(), result.unanswered(), result.histogram(), monitor.timeline(result.durationNs()))));
+            result.perSecond(), result.unanswered(), result.machine().stillShare(), result.histogram(),
+            monitor.timeline(result.durationNs()))));
         return !monitor.isSilent() && 0 == result.unanswered() && result.histogram().getTotalCount() > 0;
     }
 }

@@ -7,7 +7,7 @@ import java.util.Locale;
 /** Prints reports of loads for people, one below the other with the same columns. */
 final class LoadTable
 {
-    private static final String ROW = "%12s %9s %9s %9s %9s %11s %11s%n";
+    private static final String ROW = "%12s %9s %9s %9s %9s %11s %11s %8s%n";
 
     private LoadTable()
     {
@@ -15,12 +15,13 @@ final class LoadTable
 
     static void print(final List<LoadReport> reports, final PrintStream out)
     {
-        out.printf(ROW, "answers/s", "p50 us", "p90 us", "p99 us", "p99.9 us", "max us", "unanswered");
+        out.printf(ROW, "answers/s", "p50 us", "p90 us", "p99 us", "p99.9 us", "max us", "unanswered", "still %");
         for (final LoadReport report : reports)
         {
             out.println(report.title());
             out.printf(ROW, number(report.perSecond()), at(report, 50), at(report, 90), at(report, 99),
-                at(report, 99.9), at(report, 100), number(report.unanswered()));
+                at(report, 99.9), at(report, 100), number(report.unanswered()),
+                MachineFigures.stillText(report.stillShare()));
             final int changes = report.timeline().leaderChanges();
             if (changes > 0)
             {
@@ -32,6 +33,10 @@ final class LoadTable
         {
             out.println("The percentiles leave out unanswered requests. They were lost, or the rate is too high for " +
                 "the cluster or for one client.");
+        }
+        if (reports.stream().anyMatch(report -> report.stillShare() >= MachineFigures.SPOILING_SHARE))
+        {
+            out.println(MachineFigures.SPOILT_NOTE);
         }
     }
 

@@ -166,7 +166,7 @@ class LoadGeneratorTest
             final LoadResult result = generator(LoadGroups.of(List.of(system, longer)), 100)
                 .openLoop(10, 0, 100 * SECOND);
             reports.add(new LoadReport(new LoadReport.Work("ukehi", "a", "puts", 64), List.of(run), 0, 10,
-                result.perSecond(), 0, result.histogram(), monitor.timeline(result.durationNs())));
+                result.perSecond(), 0, 0, result.histogram(), monitor.timeline(result.durationNs())));
         }
 
         assertEquals(2, LoadReport.merge(reports).size());

@@ -23,7 +23,7 @@ class LoadReportTest
     {
         final Histogram histogram = new Histogram(LoadGenerator.LONGEST_NS, 3);
         histogram.recordValueWithCount(latencyNs, count);
-        return new LoadReport(work, List.of("run " + beganMs), 0, count / 10, count / 10.0, 1, histogram,
+        return new LoadReport(work, List.of("run " + beganMs), 0, count / 10, count / 10.0, 1, 0.02, histogram,
             new LoadReport.Timeline(beganMs, 10_000, 1_000, List.of(0L, latencyNs), latencyNs, 1,
                 beganMs, beganMs + 10_000));
     }
@@ -67,7 +67,7 @@ class LoadReportTest
     void shouldNotAddClientsWhoseClocksDiffer()
     {
         final LoadReport first = report(PUTS, 0, 10, 1_000);
-        final LoadReport later = new LoadReport(PUTS, List.of("later"), 0, 1, 1, 0, first.histogram(),
+        final LoadReport later = new LoadReport(PUTS, List.of("later"), 0, 1, 1, 0, 0, first.histogram(),
             new LoadReport.Timeline(0, 10_000, 1_000, List.of(), 0, 0, 9_000, 19_000));
         assertEquals(2, LoadReport.merge(List.of(first, later)).size());
     }

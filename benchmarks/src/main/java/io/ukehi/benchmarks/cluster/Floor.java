@@ -1,0 +1,63 @@
+package io.ukehi.benchmarks.cluster;
+
+import io.ukehi.internal.trial.ForceProbe;
+import io.ukehi.internal.trial.LoadGenerator;
+import io.ukehi.internal.trial.LoadObserver;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+
+/**
+ * What this machine takes for the steps that no system can leave out.
+ *
+ * @param roundTripUs median of a bare Aeron echo.
+ * @param forceUs     median of a bare fsync while all members that share a disk do the same; 0 if nothing is synced.
+ */
+record Floor(double roundTripUs, double forceUs)
+{
+    private static final long TIME_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Measures and prints it. */
+    static Floor measure(final ClusterSettings settings, final boolean isSynced, final PrintStream out) throws Exception
+    {
+        final double roundTripUs;
+        try (EchoCluster echo = EchoCluster.launch(new RawAeronSystem(), settings, false))
+        {
+            roundTripUs = new LoadGenerator(echo, LoadGenerator.STAMP_LENGTH, echo.idleStrategy(), LoadObserver.NONE)
+                .closedLoop(1, 2 * TIME_NS, TIME_NS).micros(50);
+        }
+        out.printf("%na bare Aeron echo: p50 %.1f us%n", roundTripUs);
+        if (!isSynced || null != settings.disk())
+        {
+            return new Floor(roundTripUs, isSynced ? settings.disk().leastForceNs() / 1e3 : 0);
+        }
+        final Path directory = Files.createDirectories(settings.directories().getFirst());
+        final int writers = Math.ceilDiv(settings.nodes(), settings.directories().size());
+        final double aloneUs = forceUs(directory, 1, out);
+        return new Floor(roundTripUs, 1 == writers ? aloneUs : forceUs(directory, writers, out));
+    }
+
+    private static double forceUs(final Path directory, final int writers, final PrintStream out) throws Exception
+    {
+        final Callable<Histogram> probe = () -> ForceProbe.timesNs(directory, 4096);
+        final Histogram sum = new Histogram(3);
+        try (ExecutorService threads = Executors.newFixedThreadPool(writers))
+        {
+            for (final Future<Histogram> times : threads.invokeAll(Collections.nCopies(writers, probe)))
+            {
+                sum.add(times.get());
+            }
+        }
+        out.printf("a bare force of 4 KiB on this disk%s: p50 %.1f us, p99 %.1f us (%d of them)%n",
+            1 == writers ? "" : ", " + writers + " writers at once", sum.getValueAtPercentile(50) / 1e3,
+            sum.getValueAtPercentile(99) / 1e3, sum.getTotalCount());
+        return sum.getValueAtPercentile(50) / 1e3;
+    }
+}
