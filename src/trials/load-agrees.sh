@@ -6,8 +6,8 @@ unpack
 outstanding=${1:-1}
 endpoints=$(clients 1 2 3)
 
-# What bench gives its members and its client: see Drivers and UkehiSystem in the benchmarks.
-alike=(UKEHI_DURABILITY=ASYNC UKEHI_SNAPSHOT_ENTRIES=0 UKEHI_SNAPSHOT_LENGTH=64m UKEHI_HTTP_ENDPOINT=off)
+# What bench gives its members and its client: see Drivers in the benchmarks.
+alike=(UKEHI_DURABILITY=ASYNC UKEHI_HTTP_ENDPOINT=off)
 flags="-Xms1024m -Xmx1024m
     -Daeron.mtu.length=8k -Daeron.ipc.mtu.length=8k -Daeron.socket.so_sndbuf=2m -Daeron.socket.so_rcvbuf=2m
     -Daeron.rcv.initial.window.length=2m -Daeron.term.buffer.sparse.file=false -Daeron.pre.touch.mapped.memory=true"

@@ -749,7 +749,8 @@ public final class NodeContext
 
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
-     * says so. 0: not by entries.
+     * says so. While this is not set, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first.
+     * 0: not by entries.
      */
     public NodeContext snapshotEntries(final long value)
     {
@@ -1462,6 +1463,7 @@ public final class NodeContext
             snapshotMinEntries(), snapshotTailEntries(), snapshotLagEntries(),
             SnapshotPolicy.SLICE_LENGTH_DEFAULT)
             .amortized((int)snapshotLogPercent(), snapshotLogMax())
+            .sparing(settings.isSet(SNAPSHOT_ENTRIES) ? 0 : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT)
             .paced(snapshotWriteRate());
     }
 

@@ -16,7 +16,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
  */
 final class Drivers
 {
-    /** The property that leaves Aeron's lengths and Ukehi's snapshots at their defaults. */
+    /** The property that leaves Aeron's lengths at their defaults. */
     static final String DEFAULTS = "ukehi.bench.defaults";
 
     private static final String UDP_MTU = "aeron.mtu.length";

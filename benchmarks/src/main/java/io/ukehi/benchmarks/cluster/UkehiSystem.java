@@ -42,8 +42,6 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
     private static final int PEER_PORT = 0;
     private static final int CLIENT_PORT = 1;
 
-    /** Bytes of log from one snapshot to the next: a segment's. */
-    private static final int SNAPSHOT_INTERVAL_LENGTH = 64 * 1024 * 1024;
     private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** What the client hears beside or instead of replies. */
@@ -105,10 +103,6 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
                 id + "=localhost:" + settings.port(id, PEER_PORT) + ":" + settings.port(id, CLIENT_PORT)))
             .dataDirectoryName(settings.directoryOf(title, memberId).toString())
             .durability(settings.durability());
-        if (!Boolean.getBoolean(Drivers.DEFAULTS))
-        {
-            context.snapshotEntries(0).snapshotLength(SNAPSHOT_INTERVAL_LENGTH);
-        }
         if (null != settings.disk())
         {
             final ModelledDisk disk = new ModelledDisk(settings.disk());

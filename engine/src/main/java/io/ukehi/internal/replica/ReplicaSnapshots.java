@@ -213,7 +213,8 @@ final class ReplicaSnapshots
     private boolean isDue(final Raft raft, final long nowNs)
     {
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
-            schedule.isDue(applier.appliedIndex(), applier.appliedBytes(), store.newest(), nowNs) &&
+            schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
+                store.newest(), nowNs) &&
             !isSpared(raft, nowNs));
     }
 

@@ -14,6 +14,8 @@ package io.ukehi.internal.replica;
  * @param logPercent     a snapshot by entries waits until the log since the last one has this percentage of the last
  *                       one's size, so that a large state is not written for a few entries; 0: at each multiple,
  *                       regardless of the cost.
+ * @param minLogBytes    a snapshot by entries also waits for this many bytes of log, or for {@link #MIN_LOG_WAIT_NS} of
+ *                       cluster time if the log grows more slowly; 0: it does not.
  * @param maxLogBytes    after this many bytes of log since the last one the next one no longer waits.
  * @param bytesPerSecond bytes of state written in a second at most.
  */
@@ -26,6 +28,7 @@ public record SnapshotPolicy(
     long lagEntries,
     int sliceLength,
     int logPercent,
+    long minLogBytes,
     long maxLogBytes,
     long bytesPerSecond)
 {
@@ -44,6 +47,10 @@ public record SnapshotPolicy(
     /** Greatest percentage: a hundred times the snapshot. */
     public static final int MAX_LOG_PERCENT = 10_000;
 
+    /** Default of {@link #minLogBytes()}: 64 MiB. Even the smallest snapshot costs files and several fsyncs. */
+    public static final int MIN_LOG_BYTES_DEFAULT = 64 * 1024 * 1024;
+    /** Entries that were applied within this time can be replayed in about as long, however slow each of them is. */
+    public static final long MIN_LOG_WAIT_NS = 10_000_000_000L;
     /** Default of {@link #maxLogBytes()}: 1 GiB. */
     public static final int MAX_LOG_BYTES_DEFAULT = 1024 * 1024 * 1024;
 
@@ -67,12 +74,12 @@ public record SnapshotPolicy(
     {
         if (entries < 0 || bytes < 0 || intervalNs < 0 || minEntries < 0 || tailEntries < 0 ||
             lagEntries < tailEntries || sliceLength < 1 || logPercent < 0 || logPercent > MAX_LOG_PERCENT ||
-            maxLogBytes < 1 || bytesPerSecond < 1 || bytesPerSecond > MAX_WRITE_RATE)
+            minLogBytes < 0 || maxLogBytes < 1 || bytesPerSecond < 1 || bytesPerSecond > MAX_WRITE_RATE)
         {
             throw new IllegalArgumentException("invalid policy for snapshots: entries " + entries + ", bytes " +
                 bytes + ", interval " + intervalNs + " ns, least entries " + minEntries + ", tail " + tailEntries +
-                ", lag " + lagEntries + ", slice " + sliceLength + ", log " + logPercent + " %, at most " +
-                maxLogBytes + ", bytes a second " + bytesPerSecond);
+                ", lag " + lagEntries + ", slice " + sliceLength + ", log " + logPercent + " %, at least " +
+                minLogBytes + ", at most " + maxLogBytes + ", bytes a second " + bytesPerSecond);
         }
     }
 
@@ -87,20 +94,27 @@ public record SnapshotPolicy(
         final int sliceLength)
     {
         this(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            0, Long.MAX_VALUE, MAX_WRITE_RATE);
+            0, 0, Long.MAX_VALUE, MAX_WRITE_RATE);
     }
 
     /** A copy in which a snapshot by entries waits until the log is long enough. */
     public SnapshotPolicy amortized(final int newLogPercent, final long newMaxLogBytes)
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            newLogPercent, newMaxLogBytes, bytesPerSecond);
+            newLogPercent, minLogBytes, newMaxLogBytes, bytesPerSecond);
+    }
+
+    /** A copy in which a busy log does not get a snapshot at each multiple, however small the state is. */
+    public SnapshotPolicy sparing(final long newMinLogBytes)
+    {
+        return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
+            logPercent, newMinLogBytes, maxLogBytes, bytesPerSecond);
     }
 
     /** A copy with a limit of bytes a second. */
     public SnapshotPolicy paced(final long newBytesPerSecond)
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            logPercent, maxLogBytes, newBytesPerSecond);
+            logPercent, minLogBytes, maxLogBytes, newBytesPerSecond);
     }
 }

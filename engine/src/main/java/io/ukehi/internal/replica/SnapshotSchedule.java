@@ -15,10 +15,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Decides when a replica's next snapshot is due, and how long its writing waits for that of other members. Duty-cycle
  * thread.
  * <p>
- * Snapshots by entries depend on the index, the length of the log's entries, and the length of the last snapshot, which
- * are the same on all members. The distance between two snapshots is {@link SnapshotPolicy#entries()} times a power of
- * two, counted from the log's beginning. So members that took different snapshots, because one was down or still
- * writing, soon have common ones again.
+ * Snapshots by entries depend on the index, the length and the cluster time of the log's entries, and the length of the
+ * last snapshot, which are the same on all members. The distance between two snapshots is {@link
+ * SnapshotPolicy#entries()} times a power of two, counted from the log's beginning. So members that took different
+ * snapshots, because one was down or still writing, soon have common ones again.
  */
 final class SnapshotSchedule
 {
@@ -56,11 +56,17 @@ final class SnapshotSchedule
     /**
      * Whether a snapshot is due.
      *
-     * @param index        last applied entry.
-     * @param appliedBytes bytes of log that were applied since the replica's start.
-     * @param newest       the last snapshot; null if there is none.
+     * @param index         last applied entry.
+     * @param clusterTimeNs of that entry.
+     * @param appliedBytes  bytes of log that were applied since the replica's start.
+     * @param newest        the last snapshot; null if there is none.
      */
-    boolean isDue(final long index, final long appliedBytes, final SnapshotManifest newest, final long nowNs)
+    boolean isDue(
+        final long index,
+        final long clusterTimeNs,
+        final long appliedBytes,
+        final SnapshotManifest newest,
+        final long nowNs)
     {
         if (!isTimed)
         {
@@ -78,7 +84,7 @@ final class SnapshotSchedule
         }
         final long bytes = appliedBytes - lastBytes;
         final boolean isByEntries = policy.entries() > 0 && 0 == index % policy.entries() &&
-            isWorthIt(index, entries, bytes, null == newest ? 0 : newest.contentLength());
+            isWorthIt(index, entries, bytes, null == newest ? 0 : wantedBytes(newest, bytes, clusterTimeNs));
         final boolean isByBytes = policy.bytes() > 0 && bytes >= policy.bytes();
         final boolean isByTime = policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
         return (isByEntries || isByBytes || isByTime) && entries >= policy.minEntries();
@@ -116,13 +122,21 @@ final class SnapshotSchedule
         return isDue;
     }
 
-    private boolean isWorthIt(final long index, final long entries, final long bytes, final long snapshotLength)
+    /** How much log the next snapshot by entries waits for, if the log goes on as it has since the last one. */
+    private long wantedBytes(final SnapshotManifest newest, final long bytes, final long clusterTimeNs)
+    {
+        final double bytesOfWait =
+            (double)bytes * SnapshotPolicy.MIN_LOG_WAIT_NS / Math.max(1, clusterTimeNs - newest.clusterTimeNs());
+        final long least = Math.min(policy.minLogBytes(), (long)bytesOfWait);
+        return Math.min(Math.max(least, newest.contentLength() / 100 * policy.logPercent()), policy.maxLogBytes());
+    }
+
+    private boolean isWorthIt(final long index, final long entries, final long bytes, final long wanted)
     {
         if (0 == policy.logPercent() || bytes >= policy.maxLogBytes())
         {
             return true;
         }
-        final long wanted = Math.min(snapshotLength / 100 * policy.logPercent(), policy.maxLogBytes());
         if (bytes < wanted / 2)
         {
             // The last snapshot was not at a common index.

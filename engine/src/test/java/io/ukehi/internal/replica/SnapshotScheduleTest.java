@@ -8,6 +8,8 @@ import io.ukehi.internal.snapshot.SnapshotManifest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotScheduleTest
 {
@@ -16,8 +18,13 @@ class SnapshotScheduleTest
 
     private static SnapshotManifest manifest(final long index, final long length)
     {
+        return manifest(index, 1, length);
+    }
+
+    private static SnapshotManifest manifest(final long index, final long timeNs, final long length)
+    {
         return new SnapshotManifest(
-            1, 1, CHUNK_LENGTH, index, 1, 1, 1, 1, 1, (int)Math.max(1, length / CHUNK_LENGTH), 1, new byte[0]);
+            1, 1, CHUNK_LENGTH, index, 1, 1, timeNs, 1, 1, (int)Math.max(1, length / CHUNK_LENGTH), 1, new byte[0]);
     }
 
     /** A member whose entries have 10 bytes each, and whose snapshots are as long as is said. */
@@ -25,6 +32,8 @@ class SnapshotScheduleTest
     {
         final SnapshotSchedule schedule;
         final List<Long> taken = new ArrayList<>();
+        /** Cluster time from one entry to the next. */
+        long entryNs;
         private final long length;
         private SnapshotManifest newest;
 
@@ -45,7 +54,7 @@ class SnapshotScheduleTest
 
         void apply(final long index)
         {
-            if (schedule.isDue(index, 10 * index, newest, 0))
+            if (schedule.isDue(index, index * entryNs, 10 * index, newest, 0))
             {
                 take(index);
             }
@@ -54,7 +63,7 @@ class SnapshotScheduleTest
         void take(final long index)
         {
             schedule.onBegun(10 * index, 0);
-            newest = manifest(index, length);
+            newest = manifest(index, index * entryNs, length);
             taken.add(index);
         }
     }
@@ -80,6 +89,32 @@ class SnapshotScheduleTest
         final Member half = new Member(POLICY.amortized(50, Long.MAX_VALUE), 10 * CHUNK_LENGTH);
         half.applyTo(1_300);
         assertEquals(List.of(100L, 400L, 800L, 1_200L), half.taken);
+    }
+
+    /** The policy asks for the log of 1,500 entries. Each case gives the entries of 10 s, and the distance. */
+    @ParameterizedTest
+    @CsvSource({"1000000, 1600", "1500, 1600", "700, 800", "100, 100", "3, 100"})
+    void shouldWaitForTheLeastLogOnlyAsLongAsAReplayStaysShort(final long entriesOfWait, final long distance)
+    {
+        final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE).sparing(15_000), 1_000);
+        member.entryNs = SnapshotPolicy.MIN_LOG_WAIT_NS / entriesOfWait;
+        member.applyTo(3 * distance);
+        assertEquals(100, member.taken.getFirst());
+        assertEquals(List.of(2 * distance, 3 * distance), member.taken.stream().filter(at -> at > distance).toList());
+    }
+
+    @Test
+    void shouldHaveCommonSnapshotsOfABusyLogAgainAfterOneOnRequest()
+    {
+        final SnapshotPolicy policy = POLICY.amortized(100, Long.MAX_VALUE).sparing(15_000);
+        final Member regular = new Member(policy, 1_000);
+        final Member asked = new Member(policy, 1_000);
+        asked.applyTo(3_000);
+        asked.take(3_001);
+        regular.applyTo(6_400);
+        asked.applyTo(6_400);
+        assertEquals(List.of(100L, 1_600L, 3_200L, 4_800L, 6_400L), regular.taken);
+        assertEquals(List.of(100L, 1_600L, 3_001L, 4_800L, 6_400L), asked.taken);
     }
 
     @Test
@@ -110,9 +145,9 @@ class SnapshotScheduleTest
         final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE), 1_000_000);
         member.take(100);
         member.schedule.isRequested = true;
-        assertFalse(member.schedule.isDue(100, 1000, member.newest, 0), "there is one");
-        assertTrue(member.schedule.isDue(101, 1010, member.newest, 0));
+        assertFalse(member.schedule.isDue(100, 0, 1000, member.newest, 0), "there is one");
+        assertTrue(member.schedule.isDue(101, 0, 1010, member.newest, 0));
         member.take(101);
-        assertFalse(member.schedule.isDue(102, 1020, member.newest, 0), "it was asked for once");
+        assertFalse(member.schedule.isDue(102, 0, 1020, member.newest, 0), "it was asked for once");
     }
 }
