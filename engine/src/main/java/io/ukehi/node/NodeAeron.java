@@ -177,6 +177,12 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         return peers.offer(toId, lane, header, headerOffset, headerLength, body, bodyOffset, bodyLength);
     }
 
+    @Override
+    public boolean hasRoom(final int toId, final Lane lane)
+    {
+        return peers.hasRoom(toId, lane);
+    }
+
     /** The link tries again by itself. An error of the node's own port matters at the start. */
     @Override
     public void onChannelError(final int memberId, final int streamId, final Exception error)

@@ -152,6 +152,12 @@ public final class AsyncPublication implements Outlet
         return false;
     }
 
+    /** Whether it takes a message now. Aeron takes one of any length as long as its window has a byte left. */
+    public boolean hasRoom()
+    {
+        return isReady() && publication.availableWindow() > 0;
+    }
+
     /** Whether its channel has an error, and nobody is connected. */
     public boolean isInError()
     {

@@ -158,6 +158,11 @@ final class Replicator
 
     private int sendNext(final boolean isProbe)
     {
+        // A dead or slow peer's entries are old. To read and check them in each cycle would delay all commands.
+        if (!state.sender.hasRoomForEntries(peerId))
+        {
+            return 0;
+        }
         final long prevIndex = nextIndex - 1;
         final long prevTerm = state.log.termAt(prevIndex);
         Invariant.check(RaftLog.UNKNOWN_TERM != prevTerm, "the entry before those sent is known", prevIndex);

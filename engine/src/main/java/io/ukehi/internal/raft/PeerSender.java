@@ -28,6 +28,12 @@ public interface PeerSender
         return false;
     }
 
+    /** False if an append to a peer would be refused now, so that its entries are not read in vain. */
+    default boolean hasRoomForEntries(final int peerId)
+    {
+        return true;
+    }
+
     /** Sends a message to its {@link Message#peerId}. It is to be read during the call. */
     boolean send(Message message);
 }

@@ -267,6 +267,13 @@ public final class AeronPeers implements PeerLink, AutoCloseable
             header, headerOffset, headerLength, body, bodyOffset, bodyLength);
     }
 
+    @Override
+    public boolean hasRoom(final int toId, final Lane lane)
+    {
+        final PeerStreams peer = find(toId);
+        return null != peer && peer.stream(lane).hasRoom();
+    }
+
     /**
      * Reads received messages: control messages first, then entries, then snapshots. Each stream has the whole limit,
      * so that none starves the others.

@@ -54,6 +54,11 @@ final class OutboundStream implements AutoCloseable
         return null != publication && publication.isConnected();
     }
 
+    boolean hasRoom()
+    {
+        return null != publication && publication.hasRoom();
+    }
+
     /** Bytes of shared memory that it takes. */
     long length()
     {

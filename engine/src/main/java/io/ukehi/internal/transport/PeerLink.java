@@ -40,4 +40,10 @@ public interface PeerLink
         int toId, Lane lane,
         DirectBuffer header, int headerOffset, int headerLength,
         DirectBuffer body, int bodyOffset, int bodyLength);
+
+    /** False if {@link #offer} would refuse now, because the peer is not connected or its window is full. */
+    default boolean hasRoom(final int toId, final Lane lane)
+    {
+        return true;
+    }
 }

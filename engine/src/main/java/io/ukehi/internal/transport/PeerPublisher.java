@@ -110,6 +110,12 @@ public final class PeerPublisher implements PeerSender
         return isSent;
     }
 
+    @Override
+    public boolean hasRoomForEntries(final int peerId)
+    {
+        return link.hasRoom(peerId, PeerLink.Lane.BULK);
+    }
+
     /** Writes the header and the fields that only this type has. Returns the length of the block. */
     private int encode(final Message message)
     {

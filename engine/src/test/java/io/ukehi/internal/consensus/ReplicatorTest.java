@@ -84,6 +84,18 @@ class ReplicatorTest
         assertEquals(1, onlyAppend(solo).sequence());
     }
 
+    @Test
+    void shouldPrepareNoAppendWhileTheLinkHasNoRoom()
+    {
+        final SoloRaft solo = new SoloRaft(3).start().lead();
+        solo.sender.hasRoomForEntries = false;
+        solo.cycle();
+        assertEquals(List.of(), solo.sender.sent(PeerMessage.Append.class));
+        solo.sender.hasRoomForEntries = true;
+        solo.cycle();
+        assertEquals(1, onlyAppend(solo).sequence());
+    }
+
     // ---- going back
 
     /** Section 5.3 and figure 7: the leader finds where the two logs agree, a term at a time. */

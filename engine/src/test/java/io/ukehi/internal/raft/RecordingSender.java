@@ -7,6 +7,8 @@ import java.util.function.Predicate;
 /** Keeps what a node says, as values; or hands it on; or says that there is no room. */
 public final class RecordingSender implements PeerSender
 {
+    /** What it answers when it is asked for room. It refuses no message because of that. */
+    public boolean hasRoomForEntries = true;
     private final int fromId;
     private final Predicate<PeerMessage> network;
     private final List<PeerMessage> sent = new ArrayList<>();
@@ -46,6 +48,12 @@ public final class RecordingSender implements PeerSender
     public void clear()
     {
         sent.clear();
+    }
+
+    @Override
+    public boolean hasRoomForEntries(final int peerId)
+    {
+        return hasRoomForEntries;
     }
 
     /** Messages of one type, in order. */

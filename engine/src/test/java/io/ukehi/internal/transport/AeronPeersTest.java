@@ -71,6 +71,17 @@ class AeronPeersTest extends PeerLinkTest
     }
 
     @Test
+    void shouldHaveRoomForEntriesOnlyToAConnectedPeer() throws IOException
+    {
+        final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
+        final PeerNode one = start(PeerNode.member(1, endpoints));
+        assertFalse(PeerNode.await(200, () -> one.publisher.hasRoomForEntries(2), one));
+        final PeerNode two = start(PeerNode.member(2, endpoints));
+        assertTrue(PeerNode.await(10_000, () -> one.publisher.hasRoomForEntries(2), one, two));
+        assertFalse(one.publisher.hasRoomForEntries(3));
+    }
+
+    @Test
     void shouldLoseNothingWhereOneTermBufferEndsAndTheNextBegins() throws IOException
     {
         final List<PeerEndpoint> endpoints = PeerNode.freeEndpoints(2);
