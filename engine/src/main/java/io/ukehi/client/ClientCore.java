@@ -272,13 +272,25 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
         isCloseAsked = false;
         session.disown();
-        if (!isClosed && !transport.port.isClosed())
+        // A program often closes its client on a thread that it has interrupted, which could not wait for anything.
+        final boolean isInterrupted = Thread.interrupted();
+        try
         {
-            flush();
-            sayGoodbye();
+            if (!isClosed && !transport.port.isClosed())
+            {
+                flush();
+                sayGoodbye(CLOSE_ATTEMPTS);
+            }
+            isClosed = true;
+            transport.close();
         }
-        isClosed = true;
-        transport.close();
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     void checkOpen()
@@ -338,7 +350,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         work += session.checkTimeouts(nowNs);
         if (session.isReplaced() || session.isDrained(pushes, nowNs))
         {
-            sayGoodbye();
+            sayGoodbye(1);
             work += loseSession(nowNs);
         }
         final boolean isSessionDue =
@@ -362,12 +374,12 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         return queries.abandon() + session.lose();
     }
 
-    /** Without its Close the leader would keep the session and its locks, so a full stream gets time to drain. */
-    private void sayGoodbye()
+    /** Without its Close the leader keeps the session and its locks, so a full stream may get time to drain. */
+    private void sayGoodbye(final int attemptsAtLeader)
     {
         for (final Member member : members.all())
         {
-            int attempts = member == leader.member() ? CLOSE_ATTEMPTS : 1;
+            int attempts = member == leader.member() ? attemptsAtLeader : 1;
             while (member.wasAsked && Publication.BACK_PRESSURED == requests.close(member) && --attempts > 0)
             {
                 transport.port.pause();

@@ -23,6 +23,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client against fake nodes while the leader stays. */
 @Timeout(30)
@@ -42,8 +44,9 @@ class UkehiClientTest extends FakeClusterTest
         }
     }
 
-    @Test
-    void shouldEndItsSessionThoughItsStreamIsFullWhenItCloses()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndItsSessionThoughItsStreamIsFullWhenItCloses(final boolean isInterrupted)
     {
         final UkehiClient client = cluster.connect(cluster.context().termLength(64 * 1024));
         client.request(buffer, 0, buffer.capacity(), new ExpandableArrayBuffer());
@@ -56,7 +59,15 @@ class UkehiClientTest extends FakeClusterTest
             client.flush();
         }
 
-        final CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
+        final CompletableFuture<Void> closing = CompletableFuture.runAsync(() ->
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+            client.close();
+            assertEquals(isInterrupted, Thread.interrupted());
+        }, task -> new Thread(task).start());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         TestCluster.await(() ->
         {
