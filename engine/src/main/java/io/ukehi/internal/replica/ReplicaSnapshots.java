@@ -82,7 +82,8 @@ final class ReplicaSnapshots
         this.policy = policy;
         this.log = log;
         this.applier = applier;
-        this.schedule = new SnapshotSchedule(policy, memberId);
+        this.schedule = new SnapshotSchedule(
+            policy, memberId, length -> length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
         this.skipped = new SkippedSnapshots(policy);
         this.rate = new RateLimit(policy.bytesPerSecond(), BURST_SLICES * (long)policy.sliceLength());
         this.exchange = new SnapshotExchange(store, log, this);

@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.raft.Role;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -37,6 +38,7 @@ final class SnapshotSchedule
 
     private final SnapshotPolicy policy;
     private final int memberId;
+    private final LongPredicate isSkippedByLeader;
     /** Whether the next snapshot is due at once, regardless of the policy, because somebody waits for it. */
     boolean isRequested;
     private boolean isTimed;
@@ -47,8 +49,10 @@ final class SnapshotSchedule
     /** When this member was last no leader with a damaged snapshot. */
     private long soundNs;
 
-    SnapshotSchedule(final SnapshotPolicy policy, final int memberId)
+    /** @param isSkippedByLeader tells whether a leader skips snapshots of a length. */
+    SnapshotSchedule(final SnapshotPolicy policy, final int memberId, final LongPredicate isSkippedByLeader)
     {
+        this.isSkippedByLeader = isSkippedByLeader;
         this.policy = policy;
         this.memberId = memberId;
     }
@@ -127,13 +131,15 @@ final class SnapshotSchedule
     {
         final double bytesOfWait =
             (double)bytes * SnapshotPolicy.MIN_LOG_WAIT_NS / Math.max(1, clusterTimeNs - newest.clusterTimeNs());
-        final long least = Math.min(policy.minLogBytes(), (long)bytesOfWait);
+        // A leader that skips several snapshots would keep as many times the least log.
+        final long least =
+            isSkippedByLeader.test(newest.contentLength()) ? 0 : Math.min(policy.minLogBytes(), (long)bytesOfWait);
         return Math.min(Math.max(least, newest.contentLength() / 100 * policy.logPercent()), policy.maxLogBytes());
     }
 
     private boolean isWorthIt(final long index, final long entries, final long bytes, final long wanted)
     {
-        if (0 == policy.logPercent() || bytes >= policy.maxLogBytes())
+        if (bytes >= policy.maxLogBytes())
         {
             return true;
         }

@@ -34,12 +34,13 @@ class SnapshotScheduleTest
         final List<Long> taken = new ArrayList<>();
         /** Cluster time from one entry to the next. */
         long entryNs;
+        boolean isSkippedByLeader;
         private final long length;
         private SnapshotManifest newest;
 
         Member(final SnapshotPolicy policy, final long length)
         {
-            this.schedule = new SnapshotSchedule(policy, 1);
+            this.schedule = new SnapshotSchedule(policy, 1, ignored -> isSkippedByLeader);
             this.length = length;
         }
 
@@ -115,6 +116,16 @@ class SnapshotScheduleTest
         asked.applyTo(6_400);
         assertEquals(List.of(100L, 1_600L, 3_200L, 4_800L, 6_400L), regular.taken);
         assertEquals(List.of(100L, 1_600L, 3_001L, 4_800L, 6_400L), asked.taken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 16"})
+    void shouldWaitForTheLeastLogUnlessALeaderSkipsSnapshots(final boolean isSkipped, final int count)
+    {
+        final Member member = new Member(POLICY.sparing(15_000), 1_000);
+        member.isSkippedByLeader = isSkipped;
+        member.applyTo(1_600);
+        assertEquals(count, member.taken.size());
     }
 
     @Test
