@@ -39,6 +39,9 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** Not a power of two, as batches tend to be: each place in a batch has its turn. */
     private static final String STAGES_EVERY = "7";
     private static final int STALL_S = 10;
+    private static final int LONGEST_WARM_UP_S = 60;
+    /** For a load that this JVM has compiled before. */
+    private static final int LONGEST_REPEATED_WARM_UP_S = 8;
     private static final int MODEL_FORCE_DEFAULT_US = 100;
     private static final String LOGS_NAME = "ukehi-bench";
 
@@ -73,7 +76,7 @@ public final class ClusterBenchmark implements Callable<Integer>
 
     @Option(names = "--warmup", defaultValue = "2", showDefaultValue = Visibility.NEVER,
         description = "Seconds before each measurement. Default: until the JVMs' compilers are quiet, from 2 to " +
-            WarmUp.LONGEST_S + ".")
+            LONGEST_WARM_UP_S + "; 2 with --check and --groups.")
     private int warmupS;
 
     @Option(names = "--seconds", defaultValue = "3", description = "Seconds of each measurement.")
@@ -101,8 +104,8 @@ public final class ClusterBenchmark implements Callable<Integer>
     private Integer modelForceUs;
 
     @Option(names = "--model-writes", paramLabel = "PER_SECOND",
-        description = "The modelled disk completes at most so many writes a second, as a cloud volume does. Alone it " +
-            "implies --model-fsync " + MODEL_FORCE_DEFAULT_US + ".")
+        description = "The modelled disk completes at most so many writes a second, as a cloud volume does. " +
+            "Without --model-fsync, an fsync takes " + MODEL_FORCE_DEFAULT_US + " us.")
     private Integer modelWrites;
 
     @Option(names = "--port", defaultValue = "23000", description = "First of 100 ports.")
@@ -203,6 +206,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             return callWithoutLoad();
         }
+        measureFloors();
         for (int round = 1; round <= rounds; round++)
         {
             for (final ClusterSettings.Layout layout : layouts)
@@ -216,7 +220,6 @@ public final class ClusterBenchmark implements Callable<Integer>
                 }
             }
         }
-        measureFloors();
         table.print(System.out);
         if (isWithStages)
         {
@@ -233,12 +236,16 @@ public final class ClusterBenchmark implements Callable<Integer>
     private void measureFloors() throws Exception
     {
         final boolean isSynced = durabilities.stream().anyMatch(durability -> Durability.ASYNC != durability);
+        final List<EchoSystem> measured = systems.stream().map(Systems::named).toList();
         for (final ClusterSettings.Layout layout : layouts)
         {
             final Floor floor = Floor.measure(settings(layout, Durability.ASYNC), isSynced, System.out);
-            table.results().keySet().stream().filter(scenario -> layout == scenario.layout()).forEach(scenario ->
-                systems.stream().map(Systems::named).forEach(system -> table.floorUs(
-                    scenario, system.title(), system.floorUs(settings(layout, scenario.durability()), floor))));
+            for (final Durability durability : durabilities)
+            {
+                final ClusterSettings settings = settings(layout, durability);
+                scenarios(settings).forEach(scenario -> measured.forEach(system ->
+                    table.floorUs(scenario, system.title(), system.floorUs(settings, floor))));
+            }
         }
     }
 
@@ -251,12 +258,18 @@ public final class ClusterBenchmark implements Callable<Integer>
 
     private void prepareModel()
     {
-        if (disk().forceUs() < 0 || null != modelWrites && modelWrites < 1 || isGiven("--directory") || isCheck)
+        if (disk().forceUs() < 0 || null != modelWrites && modelWrites < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--model-fsync must be 0 or more, and --model-writes 1 " +
-                "or more. A modelled disk goes with neither --directory nor --check");
+            throw new ParameterException(
+                spec.commandLine(), "--model-fsync must be 0 or more, and --model-writes must be 1 or more");
         }
-        directories = List.of(DiskModel.DIRECTORY);
+        for (final String option : List.of("--directory", "--check", "--groups", "--failover", "--idle-share"))
+        {
+            if (isGiven(option))
+            {
+                throw new ParameterException(spec.commandLine(), "You cannot combine a modelled disk with " + option);
+            }
+        }
         systems = null != peers || isWithStages || isGiven("--systems") ? systems : List.of("ukehi");
         durabilities = isGiven("--durability") ? durabilities : List.of(Durability.BATCH);
         for (final String system : systems)
@@ -381,7 +394,8 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** Emptied for each cluster: never what the user named, who may have other things there. */
     private List<Path> logDirectories()
     {
-        return directories.stream().map(directory -> directory.toAbsolutePath().resolve(LOGS_NAME)).toList();
+        return null != disk() ? List.of(Path.of(AERON_DIRECTORY + "-logs")) :
+            directories.stream().map(directory -> directory.toAbsolutePath().resolve(LOGS_NAME)).toList();
     }
 
     private void measure(final int round, final EchoSystem system, final ClusterSettings settings) throws Exception
@@ -392,7 +406,7 @@ public final class ClusterBenchmark implements Callable<Integer>
             {
                 final long term = cluster.term();
                 final StageTimes stages = isWithStages ? new StageTimes(settings.nodes()) : null;
-                final LoadResult result = measure(cluster, settings, scenario, stages);
+                final LoadResult result = measure(cluster, settings, scenario, warmUp(round), stages);
                 System.out.printf("round %d  %-20s %-52s p50 %9.1f us  p99 %9.1f us  %9.0f/s%n", round,
                     system.title(), scenario.title(), result.micros(50), result.micros(99), result.perSecond());
                 if (term != cluster.term())
@@ -408,6 +422,15 @@ public final class ClusterBenchmark implements Callable<Integer>
                 }
             }
         }
+    }
+
+    /** The check's stored ratios come from a warm-up of a fixed length. */
+    private WarmUp warmUp(final int round)
+    {
+        final long leastNs = TimeUnit.SECONDS.toNanos(warmupS);
+        final int longestS = 1 == round || isProcessEach ? LONGEST_WARM_UP_S : LONGEST_REPEATED_WARM_UP_S;
+        return isCheck || isGiven("--warmup") ?
+            WarmUp.fixed(leastNs) : WarmUp.untilQuiet(leastNs, TimeUnit.SECONDS.toNanos(longestS));
     }
 
     /** One that fails to find a leader now and then, as Aeron Cluster does, must not cost the rounds before. */
@@ -439,7 +462,11 @@ public final class ClusterBenchmark implements Callable<Integer>
     }
 
     private LoadResult measure(
-        final EchoCluster cluster, final ClusterSettings settings, final Scenario scenario, final StageTimes stages)
+        final EchoCluster cluster,
+        final ClusterSettings settings,
+        final Scenario scenario,
+        final WarmUp warmUp,
+        final StageTimes stages)
     {
         final LoadGenerator load = new LoadGenerator(
             cluster, scenario.length(),
@@ -448,8 +475,6 @@ public final class ClusterBenchmark implements Callable<Integer>
             null == stages ? LoadObserver.NONE : stages);
         final long warmupNs = TimeUnit.SECONDS.toNanos(warmupS);
         final long measureNs = TimeUnit.SECONDS.toNanos(measureS);
-        // The check's stored ratios come from a warm-up of a fixed length.
-        final WarmUp warmUp = isCheck || isGiven("--warmup") ? WarmUp.fixed(warmupNs) : WarmUp.untilQuiet(warmupNs);
         final LoadResult result;
         try (MachineWatch machine = new MachineWatch(warmUp, cluster.processes(), settings.directories()))
         {

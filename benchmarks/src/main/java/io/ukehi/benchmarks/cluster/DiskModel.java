@@ -1,6 +1,5 @@
 package io.ukehi.benchmarks.cluster;
 
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,9 +10,6 @@ import java.util.concurrent.TimeUnit;
  */
 record DiskModel(int forceUs, int writesPerSecond)
 {
-    /** Where the files are. */
-    static final Path DIRECTORY = Path.of("/dev/shm");
-
     String title()
     {
         return "modelled disk of " + forceUs + " us" +

@@ -46,7 +46,7 @@ interface EchoSystem
     /** The least latency of a command: a round trip to the leader, one to a follower, and the follower's fsync. */
     default double floorUs(final ClusterSettings settings, final Floor floor)
     {
-        return floor.roundTripUs() * (memberCount(settings) > 1 ? 2 : 1) +
+        return floor.roundTripUs() * ((isInProcessOnly() ? 0 : 1) + (memberCount(settings) > 1 ? 1 : 0)) +
             (Durability.ASYNC == settings.durability() ? 0 : floor.forceUs());
     }
 

@@ -33,7 +33,7 @@ record Floor(double roundTripUs, double forceUs)
             roundTripUs = new LoadGenerator(echo, LoadGenerator.STAMP_LENGTH, echo.idleStrategy(), LoadObserver.NONE)
                 .closedLoop(1, 2 * TIME_NS, TIME_NS).micros(50);
         }
-        out.printf("%na bare Aeron echo: p50 %.1f us%n", roundTripUs);
+        out.printf("a bare Aeron echo: p50 %.1f us%n", roundTripUs);
         if (!isSynced || null != settings.disk())
         {
             return new Floor(roundTripUs, isSynced ? settings.disk().leastForceNs() / 1e3 : 0);

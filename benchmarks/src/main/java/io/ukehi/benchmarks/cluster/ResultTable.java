@@ -2,6 +2,7 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.trial.LoadResult;
 import io.ukehi.internal.trial.MachineFigures;
+import io.ukehi.log.Durability;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,19 +58,27 @@ final class ResultTable
         results.forEach((scenario, systems) ->
         {
             out.printf("%n%s (medians of %d)%n", scenario.title(), systems.values().iterator().next().size());
-            out.printf("  %-20s %10s %10s %10s %10s %11s %9s %8s %3s %7s  %5s %5s %5s %8s %8s %8s %6s %6s%n", "",
-                "p50 us", "p99 us", "p99.9 us", "max us", "echoes/s", "lost", "B/cmd", "gc", "cpu ns", "p50 x", "p99 x",
-                "/s x", "floor us", "wr/cmd", "still %", "jit %", "warm s");
+            out.printf("  %-20s %10s %10s %10s %10s %11s %9s %8s %3s %7s  %5s %5s %5s %8s %10s %8s %6s %9s%n", "",
+                "p50 us", "p99 us", "p99.9 us", "max us", "echoes/s", "lost", "B/cmd", "gc", "cpu ns", "p50", "p99",
+                "rate", "floor us", "writes/cmd", "stall %", "jit %", "warm-up s");
             systems.keySet().forEach(system -> printRow(out, scenario, system));
         });
-        out.printf("%nx: ratio to %s. floor: bare round trips and an fsync. wr/cmd: disk writes for a command, " +
-            "with one for each fsync.%nstill: time in which the machine stood still. jit: share of one CPU that the " +
-            "JVMs' compilers took. warm: the warm-up.%n", Systems.REFERENCE);
+        out.printf("%nThe columns p50, p99 and rate are ratios to %s. The floor adds bare round trips and an fsync.%n" +
+            "Stall is the time in which the machine stood still, and jit the share of one CPU that compilers took.%n",
+            Systems.REFERENCE);
         if (results.entrySet().stream().anyMatch(entry -> entry.getValue().keySet().stream()
             .anyMatch(system -> stillShare(entry.getKey(), system) >= MachineFigures.SPOILING_SHARE)))
         {
             out.println(MachineFigures.SPOILT_NOTE);
         }
+    }
+
+    /** The kernel writes an unsynced log much later, so the counts of the measured time say nothing about it. */
+    private String writesText(final Scenario scenario, final String system)
+    {
+        final double writes = median(scenario, system, LoadResult::writesPerCommand);
+        return Double.isFinite(writes) && Durability.ASYNC != scenario.durability() ?
+            String.format("%.3f", writes) : "-";
     }
 
     private double stillShare(final Scenario scenario, final String system)
@@ -92,9 +101,9 @@ final class ResultTable
             ratio(scenario, system, Systems.REFERENCE, run -> run.micros(50)),
             ratio(scenario, system, Systems.REFERENCE, run -> run.micros(99)),
             ratio(scenario, system, Systems.REFERENCE, LoadResult::perSecond));
-        out.printf(" %8.0f %8.3f %8s %6.1f %6.0f%n",
+        out.printf(" %8.0f %10s %8s %6.1f %9.0f%n",
             floorUs(scenario, system),
-            median(scenario, system, LoadResult::writesPerCommand),
+            writesText(scenario, system),
             MachineFigures.stillText(stillShare(scenario, system)),
             median(scenario, system, run -> 100 * run.machine().compilerShare()),
             median(scenario, system, run -> run.machine().warmUpNs() / 1e9));

@@ -52,10 +52,10 @@ record DiskCounts(double writes, double flushes)
         return (minor & ~0xFF) << 12 | major << 8 | minor & 0xFF;
     }
 
-    /** Kernels before 5.5 have no column for flushes. */
+    /** Kernels before 5.5 have no column for flushes, and Linux counts none for a partition. */
     private static double sum(final List<String[]> rows, final int column)
     {
-        return rows.stream()
-            .mapToDouble(row -> column < row.length ? Double.parseDouble(row[column]) : Double.NaN).sum();
+        return rows.stream().mapToDouble(row -> column < row.length ? Double.parseDouble(row[column]) : 0)
+            .map(count -> 0 == count ? Double.NaN : count).sum();
     }
 }

@@ -53,6 +53,8 @@ public final class LoadGenerator
     private long measureFromNs;
     private long measureToNs;
     private long sent;
+    /** Commands of the warm-up that were due, and are never sent. */
+    private long skipped;
     /** Commands that have come back or are lost. */
     private long ended;
     /** Commands that hold a place in a closed loop. */
@@ -137,6 +139,7 @@ public final class LoadGenerator
             final long leftNs = startNs + warmupNs - nowNs;
             begin(nowNs, leftNs > 0 ? Math.min(SLICE_NS, leftNs) : SLICE_NS, true);
             nowNs = slice(measureToNs);
+            skipBacklog(nowNs);
             isWanted = observer.onTick(nowNs);
         }
         startCounting();
@@ -148,6 +151,15 @@ public final class LoadGenerator
         }
         measureToNs = measureFromNs + Math.min(measureNs, nowNs - measureFromNs);
         return end();
+    }
+
+    /** Otherwise the latency of a system that cannot keep up with a rate would depend on the length of its warm-up. */
+    private void skipBacklog(final long nowNs)
+    {
+        if (0 == outstanding)
+        {
+            skipped = Math.max(skipped, dueBefore(nowNs - SLICE_NS) - sent);
+        }
     }
 
     /** Returns the time at which it ended. */
@@ -185,7 +197,7 @@ public final class LoadGenerator
 
     private long nextDueNs()
     {
-        return startNs + (long)(sent * intervalNs);
+        return startNs + (long)((sent + skipped) * intervalNs);
     }
 
     private boolean send(final long dueNs)
@@ -283,7 +295,7 @@ public final class LoadGenerator
     private long unsentCount()
     {
         return 0 != outstanding || nextDueNs() - measureToNs >= 0 ? 0 :
-            dueBefore(measureToNs) - Math.max(sent, dueBefore(measureFromNs));
+            dueBefore(measureToNs) - Math.max(sent + skipped, dueBefore(measureFromNs));
     }
 
     private long dueBefore(final long timeNs)

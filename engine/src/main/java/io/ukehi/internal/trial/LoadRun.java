@@ -66,8 +66,8 @@ public final class LoadRun
         names = "--warm-up",
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
-        description = "How long the load runs before that, while the JVMs compile their code. Default: until the " +
-            "client's compilers are quiet, from " + WARM_UP_DEFAULT_S + " to " + WarmUp.LONGEST_S + ".")
+        description = "How long the load runs before that, while the JVMs compile their code. Default: " +
+            WARM_UP_DEFAULT_S + ".")
     private Integer warmUpSeconds;
 
     @Option(
@@ -171,10 +171,9 @@ public final class LoadRun
         final IdleStrategy own = 0 == window ? null : client.idleStrategy();
         final LoadMonitor monitor;
         final LoadResult result;
-        final WarmUp warmUp =
-            null == at && null == warmUpSeconds ? WarmUp.untilQuiet(warmUpNs()) : WarmUp.fixed(warmUpNs());
+        final long warmUpNs = warmUpNs();
         try (ExecutorService printer = Executors.newSingleThreadExecutor();
-            MachineWatch machine = new MachineWatch(warmUp, List.of(), List.of()))
+            MachineWatch machine = new MachineWatch(WarmUp.fixed(warmUpNs), List.of(), List.of()))
         {
             monitor = new LoadMonitor(client, seconds, System.out, printer, stop::isAsked);
             final LoadGenerator load =
@@ -182,7 +181,7 @@ public final class LoadRun
                 .watchedBy(machine);
             final long measureNs = TimeUnit.SECONDS.toNanos(seconds);
             result = 0 == window ?
-                load.openLoop(perSecond, warmUpNs(), measureNs) : load.closedLoop(window, warmUpNs(), measureNs);
+                load.openLoop(perSecond, warmUpNs, measureNs) : load.closedLoop(window, warmUpNs, measureNs);
         }
         System.out.println();
         if (monitor.isSilent())

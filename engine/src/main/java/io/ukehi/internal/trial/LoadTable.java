@@ -15,7 +15,7 @@ final class LoadTable
 
     static void print(final List<LoadReport> reports, final PrintStream out)
     {
-        out.printf(ROW, "answers/s", "p50 us", "p90 us", "p99 us", "p99.9 us", "max us", "unanswered", "still %");
+        out.printf(ROW, "answers/s", "p50 us", "p90 us", "p99 us", "p99.9 us", "max us", "unanswered", "stall %");
         for (final LoadReport report : reports)
         {
             out.println(report.title());

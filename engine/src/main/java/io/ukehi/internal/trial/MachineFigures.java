@@ -24,7 +24,7 @@ public record MachineFigures(
     public static final double SPOILING_SHARE = 0.01;
     /** Explains the mark of {@link #stillText}. */
     public static final String SPOILT_NOTE = "* This machine stood still for 1 % of the time or more, so the p99 and " +
-        "the rate say little about the system. A host or a CPU limit can cause that.";
+        "the rate say little about the system. A host, a CPU limit or too many busy threads can cause that.";
 
     static final MachineFigures UNKNOWN = new MachineFigures(0, Double.NaN, Double.NaN, 0, Double.NaN, Double.NaN);
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -29,6 +30,7 @@ public final class MachineWatch implements AutoCloseable
     private final List<Path> directories;
     private final CompilerTime compilers;
     private final LongSupplier compiledNs;
+    private final BooleanSupplier isCramped;
     private final Standstill standstill = new Standstill();
     private final GarbageCollectorMXBean[] collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
         // These have the time of work beside the program, which is no pause.
@@ -55,6 +57,9 @@ public final class MachineWatch implements AutoCloseable
         this.directories = directories;
         compilers = new CompilerTime(Stream.concat(Stream.of(ProcessHandle.current()), others.stream()).toList());
         compiledNs = compilers::totalNs;
+        // Some systems never delete their log.
+        final long freeLength = freeLength();
+        isCramped = () -> freeLength() < freeLength / 4 * 3;
         // Loads the classes that count, so that this does not happen right before the measurement.
         count();
     }
@@ -107,7 +112,7 @@ public final class MachineWatch implements AutoCloseable
         long collectedNs = collectedNs();
         while (!isClosed)
         {
-            if (null == before && warmUp.isOver(System.nanoTime() - startNs + LEAD_NS, compiledNs))
+            if (null == before && warmUp.isOver(System.nanoTime() - startNs + LEAD_NS, compiledNs, isCramped))
             {
                 before = count();
             }
@@ -119,6 +124,11 @@ public final class MachineWatch implements AutoCloseable
             standstill.onWoken(lateNs, collectedNs - collectedBeforeNs);
         }
         after = count();
+    }
+
+    private long freeLength()
+    {
+        return directories.stream().mapToLong(directory -> directory.toFile().getUsableSpace()).min().orElse(0);
     }
 
     private long collectedNs()

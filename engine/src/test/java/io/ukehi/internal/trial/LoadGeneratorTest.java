@@ -83,6 +83,18 @@ class LoadGeneratorTest
     }
 
     @Test
+    void shouldNotCarryTheBacklogOfTheWarmUpIntoTheMeasurement()
+    {
+        system.outage(0, 5 * SECOND);
+
+        final LoadResult result = generator(1).openLoop(1_000, 5 * SECOND, SECOND);
+
+        assertEquals(0, result.unanswered());
+        assertEquals(1_000, result.histogram().getTotalCount());
+        assertEquals(1_075, system.index, 26, "it has sent at most the last 100 ms of the warm-up");
+    }
+
+    @Test
     void shouldKeepTheWindowFullWhenCommandsAreLost()
     {
         system.outage(1_500 * MS, 1_600 * MS);

@@ -1,6 +1,7 @@
 package io.ukehi.internal.trial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class WarmUpTest
         for (; second < 1_000; second++)
         {
             final long compiledNs = Math.min(second, quietFromS) * SECOND / 2;
-            if (warmUp.isOver(second * SECOND, () -> compiledNs))
+            if (warmUp.isOver(second * SECOND, () -> compiledNs, () -> false))
             {
                 break;
             }
@@ -26,14 +27,20 @@ class WarmUpTest
     @Test
     void shouldLastUntilTheCompilersAreQuiet()
     {
-        assertEquals(22, endOf(WarmUp.untilQuiet(2 * SECOND), 20));
+        assertEquals(22, endOf(WarmUp.untilQuiet(2 * SECOND, 60 * SECOND), 20));
     }
 
     @Test
     void shouldKeepItsLeastAndItsLongestTime()
     {
-        assertEquals(10, endOf(WarmUp.untilQuiet(10 * SECOND), 0));
-        assertEquals(WarmUp.LONGEST_S, endOf(WarmUp.untilQuiet(10 * SECOND), 500));
+        assertEquals(10, endOf(WarmUp.untilQuiet(10 * SECOND, 60 * SECOND), 0));
+        assertEquals(60, endOf(WarmUp.untilQuiet(10 * SECOND, 60 * SECOND), 500));
+    }
+
+    @Test
+    void shouldNotGoOnWhileTheLogsFillTheDisk()
+    {
+        assertTrue(WarmUp.untilQuiet(SECOND, 60 * SECOND).isOver(SECOND, () -> 0, () -> true));
     }
 
     @Test
