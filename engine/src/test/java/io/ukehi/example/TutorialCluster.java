@@ -83,7 +83,8 @@ final class TutorialCluster implements AutoCloseable
     void start(final int id) throws IOException
     {
         nodes[id] = start(
-            ProcessBuilder.Redirect.DISCARD, "-Dukehi.segment.length=2m", tailEntries,
+            ProcessBuilder.Redirect.DISCARD, "-Dukehi.segment.length=2m", "-Dukehi.snapshot.entries=10000",
+            tailEntries,
             "-Dukehi.aeron.dir=" + driver(id), nodeProgram.getName(), Integer.toString(id), members);
     }
 
