@@ -1,5 +1,7 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.client.ConnectReplyDecoder;
+import io.ukehi.codecs.client.MessageHeaderDecoder;
 import io.ukehi.internal.client.ClientEndpoint;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.LinkSettings;
@@ -8,6 +10,7 @@ import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 /** The machine of a {@link User}: its clock, its address, its links to the members, and the port of its client. */
@@ -44,6 +47,15 @@ final class ClientHost
     boolean isTraced()
     {
         return world.isTraced();
+    }
+
+    void onRead(final int nodeId, final DirectBuffer message)
+    {
+        if (message.capacity() >= MessageHeaderDecoder.ENCODED_LENGTH &&
+            ConnectReplyDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(message, 0).templateId())
+        {
+            world.users().onConnectReply(nodeId);
+        }
     }
 
     void say(final String text)

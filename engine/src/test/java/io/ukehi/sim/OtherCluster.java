@@ -27,6 +27,11 @@ final class OtherCluster implements StateMachine
 
     /** The member whose address it has. */
     final int placeId;
+    /**
+     * Whether a client has read that member's answer after the address changed hands. The client cannot know that yet,
+     * and may open a session here. It never uses that session.
+     */
+    boolean isMistakenForMember;
     private final World world;
     private final SimGateway gateway;
     private final Replica replica;
@@ -109,13 +114,17 @@ final class OtherCluster implements StateMachine
     @Override
     public void onSessionOpened(final long sessionId, final long clusterTimeNs)
     {
-        world.fail(new Violation("a client writes only to its own cluster: another one has opened a session"));
+        if (!isMistakenForMember)
+        {
+            world.fail(new Violation("a client writes only to its own cluster: another one has opened a session"));
+        }
     }
 
     @Override
     public void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
+        world.fail(new Violation("a client writes only to its own cluster: another one has applied a command"));
     }
 
     /** A query may follow a Connect to a process that has just taken the address. Its answer must not be believed. */

@@ -261,6 +261,10 @@ final class Pipe implements Outlet
             {
                 at.host.say("reads from node " + from.nodeId + ": " + ClientMessageText.of(fragment.whole));
             }
+            if (null != at.host && null != fragment.whole)
+            {
+                at.host.onRead(from.nodeId, fragment.whole);
+            }
             if (!reader.onFragment(image, fragment))
             {
                 break;

@@ -133,6 +133,15 @@ final class Users
         }
     }
 
+    /** A client reads a member's answer to a Connect. */
+    void onConnectReply(final int nodeId)
+    {
+        if (null != other && nodeId == other.placeId)
+        {
+            other.isMistakenForMember = true;
+        }
+    }
+
     /** A leader has new members. One that comes back gets its address again. */
     void onMembers(final Configuration configuration)
     {
