@@ -63,7 +63,7 @@ public final class Replica
     private final int applyLimit;
     private final long replayTo;
     /** Null if this replica has none. */
-    private ReplicaSnapshots snapshots;
+    ReplicaSnapshots snapshots;
     private long nowNs;
     private boolean isRecovering = true;
     private boolean isStarted;

@@ -181,6 +181,7 @@ final class ReplicaSnapshots
     /** Does the work of a cycle, after committed entries were applied. Returns work done. */
     int doWork(final Raft raft, final long nowNs)
     {
+        exchange.onApplied(applier.appliedIndex());
         if (collect(raft))
         {
             return 1;

@@ -9,6 +9,7 @@ import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -241,6 +242,18 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     public boolean put(final int chunk, final DirectBuffer buffer, final int offset, final int length)
     {
         return chunk == output.nextChunk() && output.hasRoom() && output.put(buffer, offset, length);
+    }
+
+    /**
+     * Gives up a transfer that the applied entries have passed, as they do if the next leader still has them in its
+     * log. Nobody would finish the transfer, and the store writes only one snapshot at a time.
+     */
+    void onApplied(final long index)
+    {
+        if (null != output && !isFinishing && output.index() <= index)
+        {
+            output.discard();
+        }
     }
 
     /** The writing of a snapshot has ended, which may be the received one. */

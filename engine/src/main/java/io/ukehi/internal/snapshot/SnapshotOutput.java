@@ -61,6 +61,7 @@ public final class SnapshotOutput implements SnapshotJob
     private volatile SnapshotManifest manifest;
     private volatile boolean isFinished;
     private volatile boolean isAbandoned;
+    private volatile boolean isUseless;
     private volatile int resumedChunks = -1;
     /** Set by the helper before {@link #resumedChunks}; before that, the one to be reused, or null. */
     private ChunkRing ring;
@@ -227,9 +228,16 @@ public final class SnapshotOutput implements SnapshotJob
         isFinished = true;
     }
 
-    /** Gives up. */
+    /** Gives up. Received chunks stay for a later transfer. */
     public void abandon()
     {
+        isAbandoned = true;
+    }
+
+    /** Gives up, and removes received chunks too. */
+    public void discard()
+    {
+        isUseless = true;
         isAbandoned = true;
     }
 
@@ -244,7 +252,7 @@ public final class SnapshotOutput implements SnapshotJob
     {
         if (isAbandoned)
         {
-            end(Outcome.ABANDONED, !isReceived);
+            end(Outcome.ABANDONED, !isReceived || isUseless);
             return 1;
         }
         try

@@ -361,6 +361,28 @@ class ReplicaSnapshotTest
         assertTrue(exchange.install());
     }
 
+    /** The leader dies during a transfer, and the next one still has the entries. */
+    @Test
+    void shouldTakeSnapshotsAgainWhenItsLogHasPassedAnUnfinishedTransfer()
+    {
+        begin(POLICY);
+        put(250);
+        final UnsafeBuffer offer = new UnsafeBuffer(new byte[4096]);
+        final int length = store.newest().encode(offer, 0);
+        disk = new SimDisk();
+        machine = new KvStateMachine();
+        begin(POLICY);
+        final SnapshotExchange exchange = replica.snapshots.exchange;
+        assertTrue(exchange.begin(exchange.read(offer, 0, length)));
+
+        put(150);
+        assertEquals(SnapshotSink.State.RECEIVING, exchange.state());
+        put(300);
+        assertEquals(400, replica.snapshotIndex());
+        assertEquals(SnapshotSink.State.IDLE, exchange.state());
+        assertTrue(Arrays.stream(disk.list()).noneMatch(name -> name.endsWith(".offer")), "its files are removed");
+    }
+
     @Test
     void shouldReplaceALogOfAnotherHistoryWhenASnapshotIsInstalled()
     {
