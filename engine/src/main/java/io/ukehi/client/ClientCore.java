@@ -14,6 +14,7 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
+import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.Member;
@@ -58,6 +59,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     /** Groups in each member; 0 if the members that have answered do not say, -1 if none has answered. */
     int groupCount = -1;
     private final NanoClock clock;
+    private final CompiledApart readPort = new CompiledApart(nowNs -> readPort());
+    private final CompiledApart runParts = new CompiledApart(this::doWork);
     /** The thread that polls or waits; null while none does. */
     private final AtomicReference<Thread> user = new AtomicReference<>();
     private long forgottenStatusId;
@@ -234,8 +237,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             if (!isClosed && !transport.port.isClosed())
             {
                 session.checkSilence();
-                work += flush() + transport.port.poll();
-                work += doWork(clock.nanoTime());
+                work += flush() + readPort.run();
+                work += runParts.run(clock.nanoTime());
             }
             else
             {
@@ -335,6 +338,11 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     int leaderId()
     {
         return isConnected() ? leader.member().id : -1;
+    }
+
+    private int readPort()
+    {
+        return transport.port.poll();
     }
 
     private int doWork(final long nowNs)

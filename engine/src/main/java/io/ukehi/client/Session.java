@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
+import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandWindow;
@@ -55,6 +56,7 @@ final class Session
     private final ClientStats stats;
     private final CommandWindow window;
     private final Confirmations confirmations;
+    private final CompiledApart sendMessage = new CompiledApart(this::sendMessage);
     private final long messageTimeoutNs;
     private final int maxOutstanding;
     private final long backoffMinNs;
@@ -368,7 +370,7 @@ final class Session
         int sent = 0;
         while (leader.isFound() && 0 != window.due() && nowNs - resendDueNs >= 0)
         {
-            final int count = sendMessage(nowNs);
+            final int count = sendMessage.run(nowNs);
             if (0 == count)
             {
                 return sent;

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.aeron.NetworkException;
@@ -77,6 +78,14 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     /** Whether the node sleeps, or slept, with nothing left to do. Written by the duty cycle. */
     private volatile boolean isResting;
     private Runnable onBusy = () -> {};
+    private final CompiledApart runDriver;
+    private final CompiledApart readPeers = new CompiledApart(nowNs -> peers.poll(PEER_FRAGMENT_LIMIT));
+    private final CompiledApart readClients = new CompiledApart(nowNs -> clients.poll(nowNs));
+    private final CompiledApart serveProgram = new CompiledApart(this::serveProgram);
+    private final CompiledApart runReplica = new CompiledApart(nowNs -> replica.doWork());
+    private final CompiledApart writePeers = new CompiledApart(nowNs -> peers.doWork(nowNs));
+    private final CompiledApart writeClients = new CompiledApart(nowNs -> clients.doWork(nowNs));
+    private final CompiledApart report = new CompiledApart(nowNs -> report());
 
     /** @param isTakingTurns whether other nodes run on this thread between two cycles. */
     NodeAgent(final NodeParts parts, final String name, final boolean isTakingTurns, final ReplicaEvents events)
@@ -85,6 +94,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.isTakingTurns = isTakingTurns;
         this.events = events;
         driver = parts.driver;
+        runDriver = new CompiledApart(driver::doWork);
         aeron = parts.aeron;
         clock = parts.clock;
         counters = parts.counters;
@@ -173,34 +183,25 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
                 raft.listening().onSlept(nowNs);
             }
         }
-        int workCount = driver.doWork(nowNs);
+        int workCount = runDriver.run(nowNs);
         if (gateway != aeron.gateway())
         {
             onLinksOpened();
         }
         replica.onCycle(nowNs, epochNs);
         limitCommands(raft.maxCommandLength());
-        workCount += peers.poll(PEER_FRAGMENT_LIMIT);
-        workCount += clients.poll(nowNs);
-        workCount += commands.poll(commandProposer, COMMAND_LIMIT);
-        workCount += requests.poll(replica, admin, COMMAND_LIMIT);
-        setInterruptAside();
-        workCount += admin.doWork(nowNs);
-        if (driver.isOpen())
-        {
-            workCount += clients.keepSessions(nowNs);
-            aeron.measure(replica, nowNs);
-        }
-        workCount += replica.doWork();
+        workCount += readPeers.run(nowNs);
+        workCount += readClients.run(nowNs);
+        workCount += serveProgram.run(nowNs);
+        workCount += runReplica.run(nowNs);
         commands.doTimeouts(Role.LEADER == raft.role(), nowNs);
         final int backgroundWork = replica.doBackgroundWork();
         hasBackgroundWork = backgroundWork >= 0;
         workCount += Math.max(0, backgroundWork);
         setInterruptAside();
-        workCount += peers.doWork(nowNs);
-        workCount += clients.doWork(nowNs);
-        updateCounters();
-        admitVisitors();
+        workCount += writePeers.run(nowNs);
+        workCount += writeClients.run(nowNs);
+        report.run(nowNs);
         if (isResting && !replica.isQuiet())
         {
             isResting = false;
@@ -216,6 +217,29 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             driver.flush();
         }
         return workCount;
+    }
+
+    /** Takes the commands and requests of the embedding program and of operators, and keeps the sessions. */
+    private int serveProgram(final long nowNs)
+    {
+        int workCount = commands.poll(commandProposer, COMMAND_LIMIT);
+        workCount += requests.poll(replica, admin, COMMAND_LIMIT);
+        setInterruptAside();
+        workCount += admin.doWork(nowNs);
+        if (driver.isOpen())
+        {
+            workCount += clients.keepSessions(nowNs);
+            aeron.measure(replica, nowNs);
+        }
+        return workCount;
+    }
+
+    /** Shows the node's state to other threads. That does not count as work. */
+    private int report()
+    {
+        updateCounters();
+        admitVisitors();
+        return 0;
     }
 
     /** Time until the next deadline, in nanoseconds. The duty cycle sleeps next. */

@@ -5,6 +5,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.CongestionControlSupplier;
 import io.aeron.driver.DefaultCongestionControlSupplier;
 import io.aeron.driver.MediaDriver;
+import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.Sleeper;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -48,6 +49,8 @@ public final class DriverSockets
     /** What the driver has counted as work in this cycle, though nothing can follow from it. */
     private int idleWork;
     private IntConsumer onStream = streamId -> {};
+    private final CompiledApart runDriver = new CompiledApart(nowNs -> invoker.invoke());
+    private final CompiledApart sendWaiting = new CompiledApart(nowNs -> sendWaiting());
 
     public DriverSockets()
     {
@@ -158,13 +161,13 @@ public final class DriverSockets
             sleeper.look();
         }
         idleWork = 0;
-        final int work = invoker.invoke();
+        final int work = runDriver.run();
         if (work >= LONG_DATAGRAM)
         {
             return work + flush();
         }
         // The driver does not count what it sends again after a loss.
-        sendWaiting();
+        sendWaiting.run();
         return work - idleWork;
     }
 
@@ -183,7 +186,7 @@ public final class DriverSockets
         {
             do
             {
-                work = invoker.invoke();
+                work = runDriver.run();
                 workCount += work;
             }
             while (work >= LONG_DATAGRAM && ++count < MAX_CYCLES);
@@ -191,7 +194,7 @@ public final class DriverSockets
         finally
         {
             isReading = true;
-            sendWaiting();
+            sendWaiting.run();
         }
         return workCount;
     }
@@ -253,8 +256,8 @@ public final class DriverSockets
         waiting.removeIf(other -> other == socket);
     }
 
-    /** After the driver's cycles: sends the datagrams that wait, and limits the sleep if work is left. */
-    private void sendWaiting()
+    /** After the driver's cycles: sends the datagrams that wait, and limits the sleep if work is left. Returns 0. */
+    private int sendWaiting()
     {
         for (int i = waiting.size() - 1; i >= 0; i--)
         {
@@ -271,6 +274,7 @@ public final class DriverSockets
         {
             sleeper.wake();
         }
+        return 0;
     }
 
     /**

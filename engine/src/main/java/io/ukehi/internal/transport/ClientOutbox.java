@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.Stage;
 import io.ukehi.internal.connection.BufferPool;
 import io.ukehi.internal.connection.MessageSender;
@@ -40,6 +41,7 @@ final class ClientOutbox
     private final ClientBacklog backlog;
     private final ReplyStages stages = Stage.isOn() ? new ReplyStages() : null;
     private final UnsafeBuffer heldQuery = new UnsafeBuffer(0, 0);
+    private final CompiledApart commitGathered = new CompiledApart(nowNs -> commitGathered());
     private MessageSender sender;
     private int due;
     /** The Reply to which more replies may be added; null if there is none. */
@@ -184,10 +186,11 @@ final class ClientOutbox
 
     private int sendGathered()
     {
-        if (null == gathered)
-        {
-            return 0;
-        }
+        return null == gathered ? 0 : commitGathered.run();
+    }
+
+    private int commitGathered()
+    {
         encoder.sealReply(gathered, 0, gatheredLength, clientId);
         if (Stage.isOn())
         {
