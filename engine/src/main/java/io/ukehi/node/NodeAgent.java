@@ -320,39 +320,40 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         final Raft raft = replica.raft();
         final RaftLog log = replica.log();
-        counters.set(NodeCounters.Kind.FIRST_INDEX, log.firstIndex());
-        counters.set(NodeCounters.Kind.LAST_INDEX, log.lastIndex());
-        counters.set(NodeCounters.Kind.DURABLE_INDEX, log.durableIndex());
-        counters.set(NodeCounters.Kind.COMMIT_INDEX, raft.commitIndex());
-        counters.set(NodeCounters.Kind.APPLIED_INDEX, replica.appliedIndex());
-        counters.set(NodeCounters.Kind.SNAPSHOT_INDEX, replica.snapshotIndex());
-        counters.set(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshotBytesSent());
-        counters.set(NodeCounters.Kind.SNAPSHOT_RECEIVED_PERCENT, replica.snapshotReceivedPercent());
-        counters.set(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshotSentPercent());
-        counters.set(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES, replica.snapshotTakenBytes());
-        counters.set(NodeCounters.Kind.SNAPSHOT_LOADED_PERCENT, replica.snapshotLoadedPercent());
-        counters.set(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());
-        counters.set(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
-        counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
-        counters.set(NodeCounters.Kind.DROP_COUNT,
+        counters.stage(NodeCounters.Kind.FIRST_INDEX, log.firstIndex());
+        counters.stage(NodeCounters.Kind.LAST_INDEX, log.lastIndex());
+        counters.stage(NodeCounters.Kind.DURABLE_INDEX, log.durableIndex());
+        counters.stage(NodeCounters.Kind.COMMIT_INDEX, raft.commitIndex());
+        counters.stage(NodeCounters.Kind.APPLIED_INDEX, replica.appliedIndex());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_INDEX, replica.snapshotIndex());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshotBytesSent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_RECEIVED_PERCENT, replica.snapshotReceivedPercent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshotSentPercent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES, replica.snapshotTakenBytes());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_LOADED_PERCENT, replica.snapshotLoadedPercent());
+        counters.stage(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());
+        counters.stage(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
+        counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
+        counters.stage(NodeCounters.Kind.DROP_COUNT,
             drops.total() + droppedDatagrams.getAsLong() + events.refusedCount + clients.refusedCount());
-        counters.set(NodeCounters.Kind.SESSION_COUNT, gateway.sessionCount());
-        counters.set(NodeCounters.Kind.REPEAT_COUNT, replica.gate().repeatCount());
-        counters.set(NodeCounters.Kind.REFUSED_CLIENT_COUNT, gateway.refusedCount());
-        counters.set(NodeCounters.Kind.SILENT_CLIENT_COUNT, gateway.timeoutCount());
-        counters.set(NodeCounters.Kind.SLOW_CLIENT_COUNT, gateway.slowCount());
-        counters.set(NodeCounters.Kind.HALF_OPEN_CLIENT_COUNT, gateway.halfOpenCount());
-        counters.set(NodeCounters.Kind.DOUBTFUL_TO, ClientService.doubtOf(replica));
-        counters.set(NodeCounters.Kind.DAMAGED_INDEX, log.damagedIndex());
-        counters.set(NodeCounters.Kind.REPAIR_COUNT, events.repairCount);
-        counters.set(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
-        counters.set(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
-        counters.set(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
-        counters.set(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
-        counters.set(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
-        counters.set(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
-        counters.set(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
-        counters.set(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
+        counters.stage(NodeCounters.Kind.SESSION_COUNT, gateway.sessionCount());
+        counters.stage(NodeCounters.Kind.REPEAT_COUNT, replica.gate().repeatCount());
+        counters.stage(NodeCounters.Kind.REFUSED_CLIENT_COUNT, gateway.refusedCount());
+        counters.stage(NodeCounters.Kind.SILENT_CLIENT_COUNT, gateway.timeoutCount());
+        counters.stage(NodeCounters.Kind.SLOW_CLIENT_COUNT, gateway.slowCount());
+        counters.stage(NodeCounters.Kind.HALF_OPEN_CLIENT_COUNT, gateway.halfOpenCount());
+        counters.stage(NodeCounters.Kind.DOUBTFUL_TO, ClientService.doubtOf(replica));
+        counters.stage(NodeCounters.Kind.DAMAGED_INDEX, log.damagedIndex());
+        counters.stage(NodeCounters.Kind.REPAIR_COUNT, events.repairCount);
+        counters.stage(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
+        counters.stage(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
+        counters.stage(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
+        counters.stage(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
+        counters.stage(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
+        counters.stage(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
+        counters.stage(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
+        counters.stage(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
+        counters.showStaged();
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */
@@ -442,11 +443,11 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         closePart(commands::close);
         closePart(admin::close);
         // Readers of this counter refuse new work from now on.
-        counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
-        counters.set(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
+        counters.stage(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
+        counters.stage(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
         closePart(requests::close);
         closePart(aeron::closeLinks);
-        counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
+        counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
         closePart(counters::close);
     }
 

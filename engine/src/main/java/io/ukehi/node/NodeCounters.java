@@ -146,6 +146,7 @@ public final class NodeCounters implements AutoCloseable
     private static final double PERCENT = 100;
 
     private final AtomicLongArray values = new AtomicLongArray(KINDS.length);
+    private final long[] staged = new long[KINDS.length];
     private final Counter[] counters = new Counter[KINDS.length];
     private boolean isClosed;
 
@@ -178,7 +179,30 @@ public final class NodeCounters implements AutoCloseable
     /** Duty-cycle thread. */
     void set(final Kind kind, final long value)
     {
-        final int i = kind.ordinal();
+        stage(kind, value);
+        show(kind.ordinal());
+    }
+
+    /**
+     * Duty-cycle thread: a value for the next {@link #showStaged()}. The JVM takes half a second to compile a method
+     * that calls {@link #set} for every counter.
+     */
+    void stage(final Kind kind, final long value)
+    {
+        staged[kind.ordinal()] = value;
+    }
+
+    void showStaged()
+    {
+        for (int i = 0; i < staged.length; i++)
+        {
+            show(i);
+        }
+    }
+
+    private void show(final int i)
+    {
+        final long value = staged[i];
         if (values.getPlain(i) != value)
         {
             values.setRelease(i, value);
