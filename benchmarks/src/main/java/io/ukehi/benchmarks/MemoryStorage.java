@@ -101,6 +101,12 @@ final class MemoryStorage implements Storage
         }
 
         @Override
+        public void writeAhead(final int offset, final ByteBuffer source)
+        {
+            // Only a start after a crash would read them.
+        }
+
+        @Override
         public void force()
         {
             // As write.

@@ -99,6 +99,10 @@ public enum CoverageMark
     DISK_FULL,
     /** A batch contains the end of one segment and the beginning of the next. */
     FLUSH_ACROSS_SEGMENTS,
+    /** A trailer lies further on than the one before. */
+    TRAILER_MOVED,
+    /** A batch is so long that it would overwrite the newest trailer. */
+    TRAILER_REACHED,
     /** Recovery cuts a torn end. */
     TORN_END,
     /** Recovery finds damage, and the node is in doubt of what it acknowledged. */

@@ -29,7 +29,7 @@ public final class HelperIdle implements IdleStrategy
     private static final int MAX_YIELDS = 20;
 
     private final int maxLooks;
-    private final long pauseNs;
+    private final LongSupplier pauseNs;
     private final long minSleepNs;
     private final LongSupplier maxSleepNs;
     private final BooleanSupplier isWaitedFor;
@@ -48,12 +48,12 @@ public final class HelperIdle implements IdleStrategy
      */
     public HelperIdle(final LongSupplier maxSleepNs, final BooleanSupplier isWaitedFor, final Runnable onWork)
     {
-        this(0, 0, MIN_SLEEP_NS, maxSleepNs, isWaitedFor, onWork);
+        this(0, () -> 0, MIN_SLEEP_NS, maxSleepNs, isWaitedFor, onWork);
     }
 
     HelperIdle(
         final int maxLooks,
-        final long pauseNs,
+        final LongSupplier pauseNs,
         final long minSleepNs,
         final LongSupplier maxSleepNs,
         final BooleanSupplier isWaitedFor,
@@ -78,15 +78,15 @@ public final class HelperIdle implements IdleStrategy
      */
     public static HelperIdle ofFlusher(
         final boolean isBatching,
-        final long pauseNs,
+        final LongSupplier pauseNs,
         final long minSleepNs,
         final LongSupplier maxSleepNs,
         final BooleanSupplier isWaitedFor,
         final Runnable onWork)
     {
         return new HelperIdle(
-            isBatching ? MAX_SPINS + MAX_YIELDS : 0, isBatching ? pauseNs : 0, minSleepNs, maxSleepNs, isWaitedFor,
-            onWork);
+            isBatching ? MAX_SPINS + MAX_YIELDS : 0, isBatching ? pauseNs : () -> 0, minSleepNs, maxSleepNs,
+            isWaitedFor, onWork);
     }
 
     @Override
@@ -96,10 +96,11 @@ public final class HelperIdle implements IdleStrategy
         {
             reset();
             onWork.run();
-            if (pauseNs > 0 && isWaitedFor.getAsBoolean())
+            final long ns = pauseNs.getAsLong();
+            if (ns > 0 && isWaitedFor.getAsBoolean())
             {
                 // Nothing but the end of the thread wakes it, because each entry would.
-                LockSupport.parkNanos(this, pauseNs);
+                LockSupport.parkNanos(this, ns);
             }
         }
         else

@@ -652,8 +652,8 @@ public final class NodeContext
     static final Setting<Long> FORCE_PAUSE = ALL.time(FORCE_PAUSE_PROP_NAME, 0, 0, 10 * MS);
 
     /**
-     * With BATCH: pause after a force of the log during which more entries came. Batches are then fewer and larger, for
-     * members that share a disk, and for disks with few operations per second.
+     * With BATCH: least pause after a force of the log during which more entries came. Batches are then fewer and
+     * larger, for members that share a disk. On a throttled disk a member finds a longer pause by itself.
      */
     public NodeContext forcePauseNs(final long value)
     {

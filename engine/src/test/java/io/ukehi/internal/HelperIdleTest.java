@@ -41,8 +41,8 @@ class HelperIdleTest
                 storage, new LogConfig().durability(durability).maxPayloadLength(1024).segmentLength(1024 * 1024),
                 System::nanoTime);
             final HelperIdle idle = HelperIdle.ofFlusher(
-                log.flusher().isBatching(), 0, Long.MAX_VALUE, () -> Long.MAX_VALUE, log.flusher()::isWaitedFor,
-                () -> {});
+                log.flusher().isBatching(), () -> 0, Long.MAX_VALUE, () -> Long.MAX_VALUE,
+                log.flusher()::isWaitedFor, () -> {});
             log.flusher().waker(idle::wake);
             final AgentRunner runner = new AgentRunner(idle, failure::set, null, log.flusher());
             try
@@ -81,7 +81,7 @@ class HelperIdleTest
         final AtomicInteger begun = new AtomicInteger();
         final AtomicInteger noticed = new AtomicInteger();
         final HelperIdle idle = new HelperIdle(
-            0, 0, 1, () -> begun.get() == noticed.get() ? TimeUnit.HOURS.toNanos(1) : 1, () -> false, () -> {});
+            0, () -> 0, 1, () -> begun.get() == noticed.get() ? TimeUnit.HOURS.toNanos(1) : 1, () -> false, () -> {});
         final Thread helper = new Thread(() ->
         {
             while (noticed.get() < HANDOVERS)
@@ -110,7 +110,7 @@ class HelperIdleTest
     {
         final AtomicInteger waiting = new AtomicInteger();
         final HelperIdle idle = new HelperIdle(
-            0, TimeUnit.HOURS.toNanos(1), 1, () -> 1, () -> waiting.get() > 0, () -> {});
+            0, () -> TimeUnit.HOURS.toNanos(1), 1, () -> 1, () -> waiting.get() > 0, () -> {});
         idle.idle(1);
         waiting.set(1);
         final Thread helper = new Thread(() -> idle.idle(1));

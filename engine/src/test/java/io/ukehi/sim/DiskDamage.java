@@ -36,6 +36,8 @@ final class DiskDamage
     private static final int MARK_FLAGS_OFFSET = 12;
     private static final int MARK_CLEAN = 1;
     private static final int MARK_POSITION_OFFSET = 24;
+    private static final int MARK_TAG_OFFSET = 48;
+    private static final int MARK_OWN_POSITION_OFFSET = 56;
 
     /** What a file held before: what an operator puts back from a copy. */
     private record Before(String name, byte[] contents)
@@ -201,8 +203,8 @@ final class DiskDamage
         if (Arrays.asList(disk.list()).contains(name))
         {
             final int copy = random.nextInt(2);
-            final int from = isMark ? MARK_OFFSETS[copy] : copy * SECTOR_LENGTH;
             final byte[] contents = disk.contents(name);
+            final int from = isMark ? markToStrike(contents, copy) : copy * SECTOR_LENGTH;
             if (from + SECTOR_LENGTH <= contents.length)
             {
                 final byte[] noise = new byte[SECTOR_LENGTH];
@@ -213,6 +215,13 @@ final class DiskDamage
                 world.hit(FaultKind.DAMAGED_COPY);
             }
         }
+    }
+
+    private int markToStrike(final byte[] contents, final int copy)
+    {
+        final int newest = newestMark(contents);
+        return newest >= SegmentHeader.LENGTH && random.nextBoolean() ?
+            BitUtil.align(newest + 1, 2 * SECTOR_LENGTH) - (1 + copy) * SECTOR_LENGTH : MARK_OFFSETS[copy];
     }
 
     /** Damages the sector around a place, up to an end. */
@@ -275,18 +284,29 @@ final class DiskDamage
         {
             return 0;
         }
-        long newest = 0;
-        int end = 0;
-        for (final int offset : MARK_OFFSETS)
+        final int newest = newestMark(contents);
+        return 0 == newest ? 0 : (int)buffer.getLong(newest + MARK_POSITION_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** Offset of the newest mark, in the header or behind the frames; 0 if there is none. */
+    private static int newestMark(final byte[] contents)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(contents);
+        int newest = 0;
+        long highest = 0;
+        long tag = 0;
+        for (int offset = MARK_OFFSETS[0]; offset + SECTOR_LENGTH <= contents.length; offset += SECTOR_LENGTH)
         {
-            final long number = number(contents, offset);
-            if (number > newest)
-            {
-                newest = number;
-                end = (int)buffer.getLong(offset + MARK_POSITION_OFFSET, LITTLE_ENDIAN);
-            }
+            final long ownTag = buffer.getLong(offset + MARK_TAG_OFFSET, LITTLE_ENDIAN);
+            final boolean isInHeader = offset <= MARK_OFFSETS[1];
+            final boolean isTrailer =
+                0 != tag && tag == ownTag && offset == buffer.getLong(offset + MARK_OWN_POSITION_OFFSET, LITTLE_ENDIAN);
+            final long number = isInHeader || isTrailer ? number(contents, offset) : 0;
+            tag = 0 == tag && 0 != number ? ownTag : tag;
+            newest = number > highest ? offset : newest;
+            highest = Math.max(highest, number);
         }
-        return end;
+        return newest;
     }
 
     /** Of a mark; 0 if it is not sound. */

@@ -161,17 +161,23 @@ final class MutantCatalogue
     private static void logWriting()
     {
         add(51, "a batch is not forced", "internal/log/SegmentWriter",
-            "        segment.file().write(offset, end - offset);\n        segment.file().force();\n",
-            "        segment.file().write(offset, end - offset);\n");
+            "        segment.file().force();\n        final long nowNs", "        final long nowNs");
         add(51, "what was only handed over counts as durable", "internal/log/FlushQueue",
             "final long number = completed;\n        if (number != collected)",
             "final long number = submitted;\n        if (number != collected)");
         add(50, "a failed force is passed over", "internal/log/LogFlusher",
             "            onFailure(thrown);\n", "            queue.complete(queue.submitted());\n");
         add(49, "a mark vouches for the batch it comes with", "internal/log/SegmentWriter",
-            "        putMark(0, commitIndex);\n        final long beganNs",
-            "        final int begin = offset;\n        offset = end;\n        putMark(0, commitIndex);\n" +
-            "        offset = begin;\n        final long beganNs");
+            "        nextForced(0, commitIndex);\n",
+            "        final int begin = offset;\n        offset = end;\n        nextForced(0, commitIndex);\n" +
+            "        offset = begin;\n");
+        add(49, "trailers are removed while the header needs them", "internal/log/SegmentWriter",
+            "            forceMark(0, commitIndex);\n",
+            "            nextForced(0, commitIndex);\n            writeToHeader();\n");
+        add(49, "a trailer that moves on erases the one before", "internal/log/Trailers",
+            "            newest.getBytes(0, bytes, position - end, TRAILER_LENGTH);\n", "");
+        add(48, "a trailer does not count as a mark", "internal/segment/SegmentMarks",
+            "if (number > newest.number())", "if (false)");
         add(57, "the header of a new segment is not written", "internal/log/SegmentWriter",
             "            isHeaderDue = true;\n            next = segment.next;",
             "            next = segment.next;");
@@ -218,7 +224,7 @@ final class MutantCatalogue
             "final boolean isVouched = at < durablePosition ||",
             "final boolean isVouched = at < durablePosition || RecoveryTable.Place.ZEROS != found ||");
         add(48, "a torn end is left where it is", "internal/log/LogRecovery",
-            "            tornBytes = newest.clearRest();\n", "");
+            "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()");
         add(50, "what a failed force left behind counts as durable", "internal/log/LogRecovery",
             "        newest.file().write(0, SegmentHeader.LENGTH);\n" +
             "        newest.file().write(from, newest.end - from);\n", "");

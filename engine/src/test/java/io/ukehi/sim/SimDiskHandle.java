@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import io.ukehi.internal.Invariant;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -102,7 +103,7 @@ final class SimDiskHandle implements StorageFile
     {
         Invariant.check(offset >= 0 && length >= 0 && offset + length <= Math.min(file.allocated(), clearedTo),
             "what is written is allocated", offset, length);
-        put(offset, length);
+        put(memory, offset, length);
     }
 
     @Override
@@ -110,10 +111,21 @@ final class SimDiskHandle implements StorageFile
     {
         Invariant.check(Storage.Mapping.PRIVATE == mapping, "what takes no room is mapped privately");
         System.arraycopy(source, fromOffset, memory, offset, length);
-        put(offset, length);
+        put(memory, offset, length);
     }
 
-    private void put(final int offset, final int length)
+    @Override
+    public void writeAhead(final int offset, final ByteBuffer source)
+    {
+        final int length = source.remaining();
+        Invariant.check(offset + length <= Math.min(file.allocated(), clearedTo), "what is written is allocated");
+        final byte[] bytes = new byte[offset + length];
+        source.get(bytes, offset, length);
+        put(bytes, offset, length);
+    }
+
+    /** @param bytes with the same offsets as the file. */
+    private void put(final byte[] bytes, final int offset, final int length)
     {
         checkOpen();
         Invariant.check(Storage.Mapping.READ_ONLY != mapping, "a file mapped for writing");
@@ -123,7 +135,7 @@ final class SimDiskHandle implements StorageFile
             disk.checkRoom(name, offset + length - file.allocated());
             file.allocated(offset + length);
         }
-        file.write(memory, offset, length, isLost);
+        file.write(bytes, offset, length, isLost);
         reachedTo = Math.max(reachedTo, offset + length);
     }
 

@@ -404,6 +404,7 @@ final class SimSettings
     {
         return new LogConfig()
             .segmentLength(segmentLength)
+            .pageLength(segmentLength < 32 * 1024 ? 1024 : 4096)
             .maxPayloadLength(SessionCommandEntryDecoder.BLOCK_LENGTH + maxCommandLength)
             .allocationSliceLength(allocationSliceLength)
             .durability(durability)

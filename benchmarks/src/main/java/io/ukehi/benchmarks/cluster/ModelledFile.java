@@ -86,6 +86,13 @@ final class ModelledFile implements StorageFile
         onWritten(offset, length);
     }
 
+    @Override
+    public void writeAhead(final int offset, final ByteBuffer source)
+    {
+        onWritten(offset, source.remaining());
+        file.writeAhead(offset, source);
+    }
+
     private synchronized void onWritten(final int offset, final int length)
     {
         dirtyPages.set(offset / PAGE_LENGTH, Math.ceilDiv(offset + length, PAGE_LENGTH));

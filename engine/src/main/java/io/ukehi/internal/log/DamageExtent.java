@@ -2,9 +2,11 @@ package io.ukehi.internal.log;
 
 import io.ukehi.internal.Crc32c;
 import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.internal.segment.NativeSegmentScan;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.segment.SegmentMarks;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.log.RecoveryCase;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * It looks for intact frames after the damage, at every place where one may begin. Where no frame is intact, every
  * {@link EntryFrame#HEADER_LENGTH} bytes may have been an entry. It also uses durable marks and the headers of later
- * segments. If a segment holds zeros where a mark vouches for frames, no bound is known.
+ * segments. If a segment holds zeros where a mark vouches for frames, or has lost its trailer, no bound is known.
  * <p>
  * A reused segment ({@link SpareSegments}) may hold frames of its earlier use. Their indexes are below its first one,
  * so they do not count.
@@ -42,6 +44,10 @@ final class DamageExtent
         final DamageExtent extent = new DamageExtent(lastGood);
         for (final SegmentScan scan : scans)
         {
+            if (scan instanceof final NativeSegmentScan segment && segment.marks().isTrailerLost())
+            {
+                return DoubtFile.UNBOUNDED;
+            }
             extent.addSegment(scan);
             scan.file().release();
         }
@@ -58,7 +64,7 @@ final class DamageExtent
     private void addSegment(final SegmentScan scan)
     {
         final DirectBuffer buffer = scan.file().buffer();
-        if (scan.format().isOlder())
+        if (!(scan instanceof final NativeSegmentScan segment))
         {
             addOlder(scan);
         }
@@ -66,11 +72,11 @@ final class DamageExtent
         {
             final long firstIndex = null == SegmentHeader.fault(crc, buffer) ? SegmentHeader.firstIndex(buffer) : 0;
             highest = Math.max(highest, firstIndex - 1);
-            addFrames(buffer, Math.max(SegmentHeader.LENGTH, scan.end()), firstIndex);
+            addFrames(buffer, segment.marks(), Math.max(SegmentHeader.LENGTH, scan.end()), firstIndex);
         }
     }
 
-    private void addFrames(final DirectBuffer buffer, final int from, final long firstIndex)
+    private void addFrames(final DirectBuffer buffer, final SegmentMarks marks, final int from, final long firstIndex)
     {
         int counted = from;
         int at = from;
@@ -93,14 +99,11 @@ final class DamageExtent
             }
             else
             {
-                end = 0 == buffer.getLong(at) ? end : buffer.capacity();
+                end = 0 == buffer.getLong(at) || marks.isTrailerAt(at) ? end : buffer.capacity();
                 at += EntryFrame.ALIGNMENT;
             }
         }
-        while (end > counted && 0 == buffer.getByte(end - 1))
-        {
-            end--;
-        }
+        end = marks.usedEnd(buffer, counted, end);
         highest += (end - counted + EntryFrame.HEADER_LENGTH - 1) / EntryFrame.HEADER_LENGTH;
     }
 

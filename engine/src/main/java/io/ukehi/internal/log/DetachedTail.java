@@ -7,6 +7,7 @@ import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.NativeSegmentScan;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.segment.SegmentMarks;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.storage.DamagedFiles;
 import io.ukehi.internal.storage.Storage;
@@ -43,7 +44,8 @@ final class DetachedTail
     /** Where the frame after the gap begins; the segment's length if it is in the next segment. */
     private int gapEndPosition;
     private boolean isInSegment;
-    private boolean isTorn;
+    /** Whether the frames that were followed last end without damage. */
+    private boolean isAtEnd;
 
     /** @param following names of the segments after the damaged one, the oldest first. */
     DetachedTail(final Storage storage, final LogConfig config, final List<String> following)
@@ -175,14 +177,14 @@ final class DetachedTail
     private boolean readOn(final LogSegment segment, final LogTail tail, final TermIndex terms)
     {
         final SegmentScan scan = new NativeSegmentScan(
-            segment.sequence, segment.file(), config.logId, following.isEmpty(), true);
+            segment.sequence, segment.file(), SegmentMarks.of(segment.file()), config.logId, following.isEmpty(), true);
         scan.moveTo(segment.end);
         while (scan.next(tail))
         {
             terms.onAppend(tail.index(), tail.term());
             segment.onAppended(scan.end() - segment.end);
         }
-        isTorn = RecoveryCase.Kind.TORN == scan.ending().kind();
+        isAtEnd = null == scan.fault();
         segment.file().release();
         return RecoveryCase.Kind.CLEAN == scan.ending().kind();
     }
@@ -192,7 +194,7 @@ final class DetachedTail
         final String name = following.getFirst();
         final StorageFile file = storage.open(name, Storage.Mapping.READ_ONLY);
         final SegmentScan scan = new NativeSegmentScan(
-            SegmentFiles.sequenceOf(name), file, config.logId, 1 == following.size(), true);
+            SegmentFiles.sequenceOf(name), file, SegmentMarks.of(file), config.logId, 1 == following.size(), true);
         if (!scan.begin(tail, last.sequence))
         {
             file.close();
@@ -215,10 +217,10 @@ final class DetachedTail
         return !isComplete(segment) && findGapEnd(segment, tail);
     }
 
-    /** After {@link #follow}: whether everything but a torn tail is part of the log again. */
+    /** After {@link #follow}: whether everything but a torn tail and trailers is part of the log again. */
     boolean isComplete(final LogSegment segment)
     {
-        return following.isEmpty() && (isTorn || 0 == segment.usedBehindEnd());
+        return following.isEmpty() && (isAtEnd || 0 == segment.usedBehindEnd());
     }
 
     /** Sets aside everything that is not part of the log. The caller cuts the segment itself. */

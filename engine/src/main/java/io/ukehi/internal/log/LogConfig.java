@@ -4,6 +4,7 @@ import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import org.agrona.BitUtil;
@@ -24,6 +25,7 @@ public final class LogConfig
     int segmentLength = SEGMENT_LENGTH_DEFAULT;
     int maxPayloadLength = MAX_PAYLOAD_LENGTH_DEFAULT;
     int allocationSliceLength = 512 * 1024;
+    int pageLength = StorageFile.PAGE_LENGTH;
     Durability durability = Durability.BATCH;
     long scrubBytesPerSecond = SCRUB_BYTES_PER_SECOND_DEFAULT;
     CorruptionPolicy corruptionPolicy = CorruptionPolicy.REFUSE_START;
@@ -58,6 +60,13 @@ public final class LogConfig
     public LogConfig allocationSliceLength(final int bytes)
     {
         allocationSliceLength = bytes;
+        return this;
+    }
+
+    /** What the disk is given as a whole, in bytes. Simulated disks have shorter pages, as their segments are short. */
+    public LogConfig pageLength(final int bytes)
+    {
+        pageLength = bytes;
         return this;
     }
 
@@ -137,6 +146,8 @@ public final class LogConfig
         require((long)segmentLength >= SegmentHeader.LENGTH + (long)EntryFrame.HEADER_LENGTH + maxPayloadLength + 8,
             "segmentLength must hold a header and an entry of maxPayloadLength", segmentLength);
         require(allocationSliceLength > 0, "allocationSliceLength must be greater than 0", allocationSliceLength);
+        require(BitUtil.isPowerOfTwo(pageLength) && pageLength >= DurableMark.TRAILER_LENGTH,
+            "pageLength must be a power of two that holds a trailer", pageLength);
         require(scrubBytesPerSecond >= 0, "scrubBytesPerSecond must not be negative", scrubBytesPerSecond);
         require(null != durability, "durability must be set", 0);
         require(null != corruptionPolicy, "corruptionPolicy must be set", 0);

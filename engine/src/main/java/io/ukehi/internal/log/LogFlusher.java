@@ -110,6 +110,12 @@ public final class LogFlusher implements Agent
         return 0 != (request & 1) ? restGranted != request : isBatching && queue.submitted() != queue.completed();
     }
 
+    /** The flusher's thread: how long it should gather entries after a force during which more have come. */
+    public long pauseNs()
+    {
+        return isBatching && 0 == (restRequest & 1) ? writer.pace.pauseNs() : 0;
+    }
+
     /** Whether the flusher writes and forces appended entries. Otherwise the duty cycle does. */
     public boolean isBatching()
     {

@@ -98,7 +98,6 @@ final class LogGap
         active.file().write(SegmentHeader.LENGTH, active.end - SegmentHeader.LENGTH);
         if (detached.isComplete(active))
         {
-            active.clearRest();
             detached = null;
         }
         for (int i = 0; i < chain.count(); i++)
@@ -114,6 +113,12 @@ final class LogGap
             sync.goOnBeforeDamage();
         }
         sync.forceMark();
+        if (null == detached)
+        {
+            // Only now, because the mark before may have needed a trailer.
+            active.clearRest();
+            active.file().force();
+        }
         sync.sealFull();
         chain.onChanged();
     }

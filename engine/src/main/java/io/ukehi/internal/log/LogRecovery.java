@@ -8,6 +8,7 @@ import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.RecoveryTable;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.segment.SegmentMarks;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.storage.DamagedFiles;
 import io.ukehi.internal.storage.Storage;
@@ -56,6 +57,8 @@ final class LogRecovery
     private final SegmentScan broken;
     /** The node was in doubt when its last run ended, perhaps in the middle of a repair. */
     private boolean isRepairUnsure;
+    /** Of the newest segment as it was found; null if recovery has created that segment. */
+    private SegmentMarks marks;
     private int tornBytes;
     private List<String> setAside = List.of();
 
@@ -167,11 +170,12 @@ final class LogRecovery
             supply = new SegmentSupply(storage, config, clock, nextSequence);
             rewriteSealed();
             openNewest();
+            makeDurable();
+            clearRest();
             report = new RecoveryReport(segments.getFirst().firstIndex, tail.index(), commitIndex, segments.size(),
                 tornBytes, isClosedClean, isSameBoot, doubt.doubtfulTo(), doubt.term(), doubt.reason(),
                 fault, setAside);
         }
-        makeDurable();
         segmentsFile.store(
             null == detached ? segments.getLast().sequence : files.nextSequence() - 1, config.bootId,
             Durability.ASYNC == config.durability);
@@ -253,7 +257,7 @@ final class LogRecovery
         return segments.isEmpty() ? files.nextSequence() : segments.getLast().sequence + 1;
     }
 
-    /** Makes the last segment the active one, and removes what follows its last frame. */
+    /** Makes the last segment the active one. */
     private void openNewest()
     {
         if (segments.isEmpty())
@@ -269,19 +273,29 @@ final class LogRecovery
             return;
         }
         newest.attach(storage.open(newest.file().name(), config.writableMapping()), true);
+        marks = SegmentMarks.of(newest.file());
         rewrite(newest);
-        if (found.isHeld() && null == detached)
+    }
+
+    /**
+     * Removes what follows the last frame: damage, a torn tail, and trailers. The new mark must be durable first.
+     * Otherwise the next start would report the removed frames or trailers as lost.
+     */
+    private void clearRest()
+    {
+        final LogSegment newest = segments.getLast();
+        if (null == marks || null != detached)
         {
-            // Otherwise the next start would report the removed frames as lost.
-            newest.file().force();
-            newest.file().write(putMark(newest), StorageFile.SECTOR_LENGTH);
-            newest.file().force();
-            newest.clearRest();
+            return;
         }
-        else if (found.isTorn)
+        if (found.isTorn)
         {
             CoverageMark.TORN_END.hit();
-            tornBytes = newest.clearRest();
+            tornBytes = marks.usedEnd(newest.buffer(), newest.end, newest.length) - newest.end;
+        }
+        if ((found.isHeld() || found.isTorn || marks.hasTrailers()) && newest.clearRest() > 0)
+        {
+            newest.file().force();
         }
     }
 
@@ -319,9 +333,7 @@ final class LogRecovery
      */
     private void rewrite(final LogSegment newest)
     {
-        final DurableMark note = new DurableMark();
-        final int vouchedTo =
-            note.read(newest.buffer()) && files.isForced() && !isRepairUnsure ? note.durablePosition() : 0;
+        final int vouchedTo = files.isForced() && !isRepairUnsure ? marks.durablePosition() : 0;
         final int from = Math.min(newest.end, Math.max(vouchedTo, SegmentHeader.LENGTH));
         newest.file().write(0, SegmentHeader.LENGTH);
         newest.file().write(from, newest.end - from);
@@ -376,11 +388,10 @@ final class LogRecovery
      */
     private int putMark(final LogSegment newest)
     {
-        final DurableMark note = new DurableMark();
-        final boolean isKept = null != detached && note.read(newest.buffer());
+        final boolean isKept = null != detached && marks.isMarked();
         return mark.put(newest.buffer(), config.markFlags(),
-            isKept ? Math.max(tail.index(), note.durableIndex()) : tail.index(),
-            isKept ? Math.max(newest.end, note.durablePosition()) : newest.end,
+            isKept ? Math.max(tail.index(), marks.newest().durableIndex()) : tail.index(),
+            isKept ? Math.max(newest.end, marks.durablePosition()) : newest.end,
             knownCommitIndex(), config.bootId);
     }
 

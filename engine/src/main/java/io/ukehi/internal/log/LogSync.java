@@ -83,7 +83,7 @@ final class LogSync
 
     /**
      * Changes written data while the flusher rests. Completes an unfinished batch first, so that every byte is in its
-     * file. If the change fails, nothing more is written.
+     * file, and removes the trailers. If the change fails, nothing more is written.
      */
     void whileResting(final Runnable change)
     {
@@ -92,6 +92,7 @@ final class LogSync
         write();
         try
         {
+            writer.endTrailers(commitIndex);
             change.run();
         }
         catch (final Throwable thrown)
@@ -156,6 +157,7 @@ final class LogSync
         {
             forceUnforced();
         }
+        writer.endTrailers(commitIndex);
         chain.active.file().clearRest();
         writer.forceMark(DurableMark.CLEAN, commitIndex);
         supply.onClosed(chain.active);

@@ -5,6 +5,7 @@ import io.ukehi.internal.Invariant;
 import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.segment.SegmentMarks;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
 import org.agrona.concurrent.NanoClock;
@@ -15,21 +16,31 @@ import org.agrona.concurrent.NanoClock;
  * crash. With {@link Durability#ASYNC} it forces nothing, and "durable" means passed to the operating system, which
  * keeps written bytes when the process dies.
  * <p>
+ * A forced batch comes with a mark that vouches for the batches before it. The mark goes into the header, or becomes
+ * one of the {@link Trailers}. The first two trailers go into the header, too: the first tells recovery their tag, and
+ * the second that a trailer is durable and must be found. Before the trailers are removed, a forced mark in the header
+ * ends that need. So the disk has the newest mark or the one before at every moment, as it has without trailers.
+ * <p>
  * Used by one thread at a time: the flusher ({@link Durability#BATCH}) or the duty cycle.
  */
 final class SegmentWriter
 {
     private final DurableMark mark;
+    private final Trailers trailers;
     private final NanoClock clock;
     /** Time that the disk takes for a batch. */
     final LatencyHistogram forceTimes = new LatencyHistogram();
+    final ForcePace pace = new ForcePace();
     private final long bootId;
+    private final long logId;
     /** Flags of every mark: {@link DurableMark#UNFORCED} or 0. */
     private final int flags;
     private final boolean isForcing;
     private LogSegment segment;
     private int offset;
     private boolean isHeaderDue;
+    /** Whether intact entries may follow the end of the log, which no trailer may overwrite. */
+    private boolean isBeforeDamage;
     private long durableIndex;
     /** While damage is being repaired, marks keep this durable position, which is after the damage. */
     private int vouchedPosition;
@@ -41,7 +52,9 @@ final class SegmentWriter
     {
         this.clock = clock;
         this.mark = mark;
+        this.trailers = new Trailers(config.pageLength, config.segmentLength);
         this.bootId = config.bootId;
+        this.logId = config.logId;
         this.flags = config.markFlags();
         this.isForcing = Durability.ASYNC != config.durability;
     }
@@ -56,11 +69,13 @@ final class SegmentWriter
      */
     void reset(final LogSegment newSegment, final int newOffset, final long index, final boolean isFresh)
     {
+        Invariant.check(!trailers.isInUse(), "written data changes only without trailers", sequence);
         segment = newSegment;
         sequence = newSegment.sequence;
         offset = newOffset;
         durableIndex = index;
         isHeaderDue = isFresh;
+        isBeforeDamage = false;
         vouchedPosition = 0;
         vouchedIndex = 0;
     }
@@ -71,12 +86,13 @@ final class SegmentWriter
      */
     void resetBeforeDamage(final LogSegment newSegment, final int newOffset, final long index)
     {
-        final DurableMark note = new DurableMark();
+        final SegmentMarks marks = SegmentMarks.of(newSegment.file());
         reset(newSegment, newOffset, index, false);
-        if (note.read(newSegment.buffer()))
+        isBeforeDamage = true;
+        if (marks.isMarked())
         {
-            vouchedPosition = note.durablePosition();
-            vouchedIndex = note.durableIndex();
+            vouchedPosition = marks.durablePosition();
+            vouchedIndex = marks.newest().durableIndex();
         }
     }
 
@@ -95,7 +111,7 @@ final class SegmentWriter
             isHeaderDue = true;
             next = segment.next;
         }
-        write((int)(position - segment.basePosition), index, commitIndex);
+        write((int)(position - segment.basePosition), index, commitIndex, !isBeforeDamage);
     }
 
     /**
@@ -108,10 +124,11 @@ final class SegmentWriter
         final int end = segment.end;
         if (!isForcing)
         {
-            write(end, segment.lastIndex, commitIndex);
+            write(end, segment.lastIndex, commitIndex, false);
             return;
         }
         final int rest = segment.length - end;
+        endTrailers(commitIndex);
         if (rest > 0)
         {
             segment.buffer().setMemory(end, rest, (byte)0);
@@ -119,7 +136,7 @@ final class SegmentWriter
         }
         if (end > offset)
         {
-            write(end, segment.lastIndex, commitIndex);
+            write(end, segment.lastIndex, commitIndex, false);
         }
         else if (rest > 0)
         {
@@ -127,7 +144,7 @@ final class SegmentWriter
         }
     }
 
-    private void write(final int end, final long index, final long commitIndex)
+    private void write(final int end, final long index, final long commitIndex, final boolean mayTrail)
     {
         Invariant.check(end >= offset && end <= segment.length, "what is written lies in the segment", end, offset);
         if (end == offset)
@@ -136,7 +153,7 @@ final class SegmentWriter
         }
         if (isForcing)
         {
-            force(end, index, commitIndex);
+            force(end, index, commitIndex, mayTrail);
         }
         else
         {
@@ -144,15 +161,53 @@ final class SegmentWriter
         }
     }
 
-    private void force(final int end, final long index, final long commitIndex)
+    private void force(final int end, final long index, final long commitIndex, final boolean mayTrail)
     {
-        putMark(0, commitIndex);
         final long beganNs = clock.nanoTime();
+        if (trailers.isReachedBy(end))
+        {
+            CoverageMark.TRAILER_REACHED.hit();
+            endTrailers(commitIndex);
+        }
+        final int trailer = mayTrail ? trailers.place(offset, end, segment.length) : Trailers.NONE;
+        if (Trailers.NONE == trailer)
+        {
+            endTrailers(commitIndex);
+        }
+        nextForced(0, commitIndex);
+        if (Trailers.NONE != trailer)
+        {
+            // Clients know neither the log's id nor the machine's boot id.
+            mark.tag((logId ^ bootId) + sequence, trailers.isInUse());
+        }
+        if (!trailers.isNeeded())
+        {
+            writeToHeader();
+        }
         segment.file().write(offset, end - offset);
+        if (Trailers.NONE != trailer)
+        {
+            trailers.write(segment.file(), end, trailer, mark);
+        }
         segment.file().force();
-        forceTimes.record(clock.nanoTime() - beganNs, 1);
+        final long nowNs = clock.nanoTime();
+        forceTimes.record(nowNs - beganNs, 1);
+        pace.onForce(end - offset, beganNs, nowNs);
         offset = end;
         durableIndex = index;
+    }
+
+    /** Moves the mark back into the header, and removes the trailers. The next force makes the removal durable. */
+    void endTrailers(final long commitIndex)
+    {
+        if (trailers.isNeeded())
+        {
+            forceMark(0, commitIndex);
+        }
+        if (trailers.isInUse())
+        {
+            trailers.erase(segment.file(), offset);
+        }
     }
 
     /**
@@ -169,16 +224,22 @@ final class SegmentWriter
         segment.file().write(offset, end - offset);
         offset = end;
         durableIndex = index;
-        segment.file().write(put(flags, commitIndex), StorageFile.SECTOR_LENGTH);
+        next(0, commitIndex);
+        segment.file().write(mark.putInHeader(segment.buffer()), StorageFile.SECTOR_LENGTH);
     }
 
     /**
      * The mark calls no entry committed that is not durable. The mark may survive although the batch does not, and
      * other entries may then take its place.
      */
-    private void putMark(final int newFlags, final long commitIndex)
+    private void nextForced(final int newFlags, final long commitIndex)
     {
-        final int sector = put(flags | newFlags, Math.min(commitIndex, durableIndex));
+        next(newFlags, Math.min(commitIndex, durableIndex));
+    }
+
+    private void writeToHeader()
+    {
+        final int sector = mark.putInHeader(segment.buffer());
         if (isHeaderDue)
         {
             segment.file().write(0, SegmentHeader.LENGTH);
@@ -190,16 +251,17 @@ final class SegmentWriter
         }
     }
 
-    private int put(final int newFlags, final long commitIndex)
+    private void next(final int newFlags, final long commitIndex)
     {
-        return mark.put(segment.buffer(), newFlags, Math.max(durableIndex, vouchedIndex),
-            Math.max(offset, vouchedPosition), commitIndex, bootId);
+        mark.next(flags | newFlags, Math.max(durableIndex, vouchedIndex), Math.max(offset, vouchedPosition),
+            commitIndex, bootId);
     }
 
-    /** Writes and forces a mark, with {@link DurableMark#CLEAN} or 0. */
+    /** Writes and forces a mark in the header, with {@link DurableMark#CLEAN} or 0. */
     void forceMark(final int newFlags, final long commitIndex)
     {
-        putMark(newFlags, commitIndex);
+        nextForced(newFlags, commitIndex);
+        writeToHeader();
         segment.file().force();
     }
 }

@@ -16,12 +16,10 @@ public final class NativeSegmentScan extends SegmentScan
     private final long logId;
     private final boolean isNewest;
     private final boolean isForced;
-    private final DurableMark mark = new DurableMark();
-    private final int durablePosition;
-    /** The sector of a mark is never torn, so an unsound mark is damage. Something before it was durable. */
-    private final boolean isMarkDamaged;
+    private final SegmentMarks marks;
 
     /**
+     * @param marks    of the file.
      * @param logId    of the log to which it should belong; 0 if unknown.
      * @param isNewest whether no used segment follows.
      * @param isForced whether the marks can be trusted; see {@link RecoveryTable}.
@@ -29,6 +27,7 @@ public final class NativeSegmentScan extends SegmentScan
     public NativeSegmentScan(
         final long sequence,
         final StorageFile file,
+        final SegmentMarks marks,
         final long logId,
         final boolean isNewest,
         final boolean isForced)
@@ -38,9 +37,12 @@ public final class NativeSegmentScan extends SegmentScan
         this.logId = logId;
         this.isNewest = isNewest;
         this.isForced = isForced;
-        final boolean hasHeader = file.length() >= SegmentHeader.LENGTH;
-        this.durablePosition = hasHeader && mark.read(buffer) ? mark.durablePosition() : SegmentHeader.LENGTH;
-        this.isMarkDamaged = hasHeader && isForced && !mark.areSoundOrUnwritten(buffer);
+        this.marks = marks;
+    }
+
+    public SegmentMarks marks()
+    {
+        return marks;
     }
 
     @Override
@@ -115,7 +117,9 @@ public final class NativeSegmentScan extends SegmentScan
             return true;
         }
         final RecoveryTable.Place found = place(at);
-        final boolean isVouched = at < durablePosition || (isMarkDamaged && RecoveryTable.Place.ZEROS != found);
+        // Something before a damaged mark was durable, and anything may have been before a lost trailer.
+        final boolean isVouched = at < marks.durablePosition() || marks.isTrailerLost() ||
+            (isForced && marks.isDamaged() && RecoveryTable.Place.ZEROS != found);
         final RecoveryCase row = RecoveryTable.of(found, isVouched, isNewest, isForced);
         return switch (row.kind())
         {
@@ -135,7 +139,7 @@ public final class NativeSegmentScan extends SegmentScan
     private RecoveryTable.Place place(final int at)
     {
         final int available = file().length() - at;
-        if (EntryFrame.isZero(buffer, at, available))
+        if (marks.isEmptyFrom(buffer, at))
         {
             return RecoveryTable.Place.ZEROS;
         }
@@ -178,8 +182,10 @@ public final class NativeSegmentScan extends SegmentScan
 
     private String durability()
     {
-        return (isNewest ? "durable up to offset " + durablePosition :
-            "a segment that is not the newest is durable whole") +
+        final String vouched = marks.isTrailerLost() ?
+            "the durable mark behind the last frame is destroyed, and frames may be lost with it" :
+            "durable up to offset " + marks.durablePosition();
+        return (isNewest ? vouched : "a segment that is not the newest is durable whole") +
             (0 == file().unreadableLength() ? "" :
                 "; the disk could not read " + file().unreadableLength() + " bytes of the file");
     }

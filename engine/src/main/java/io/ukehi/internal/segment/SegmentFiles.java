@@ -22,6 +22,8 @@ public final class SegmentFiles implements AutoCloseable
     private final List<StorageFile> files = new ArrayList<>();
     private final List<WalFormat> formats = new ArrayList<>();
     private final List<SegmentScan> scans = new ArrayList<>();
+    /** Of the used files; null for an older format. */
+    private final List<SegmentMarks> marks = new ArrayList<>();
     private final List<Long> sequences = new ArrayList<>();
     private final DurableMark mark = new DurableMark();
     private int used;
@@ -113,9 +115,11 @@ public final class SegmentFiles implements AutoCloseable
     {
         for (int i = 0; i < used; i++)
         {
-            if (!formats.get(i).isOlder() && files.get(i).length() >= SegmentHeader.LENGTH &&
-                mark.read(files.get(i).head()))
+            final SegmentMarks found = formats.get(i).isOlder() ? null : SegmentMarks.of(files.get(i));
+            marks.add(found);
+            if (null != found && found.isMarked())
             {
+                mark.set(found.newest());
                 markFile = files.get(i).name();
             }
         }
@@ -142,7 +146,7 @@ public final class SegmentFiles implements AutoCloseable
                 logId = SegmentHeader.logId(file.head());
             }
             scans.add(format.isOlder() ? new OlderSegmentScan(sequences.get(i), file, format) :
-                new NativeSegmentScan(sequences.get(i), file, logId, i == used - 1, isForced));
+                new NativeSegmentScan(sequences.get(i), file, marks.get(i), logId, i == used - 1, isForced));
         }
     }
 

@@ -51,6 +51,12 @@ abstract class ChannelFile implements StorageFile
         write(ByteBuffer.wrap(source, fromOffset, length), offset);
     }
 
+    @Override
+    public void writeAhead(final int offset, final ByteBuffer source)
+    {
+        write(source, offset);
+    }
+
     /** Writes the rest of a buffer to an offset in the file. */
     final void write(final ByteBuffer source, final int offset)
     {

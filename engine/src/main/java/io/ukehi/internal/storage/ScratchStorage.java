@@ -128,6 +128,12 @@ public final class ScratchStorage implements Storage
         }
 
         @Override
+        public void writeAhead(final int offset, final ByteBuffer source)
+        {
+            throw new UnsupportedOperationException("a file in memory has no bytes beside those of its buffer");
+        }
+
+        @Override
         public void force()
         {
         }

@@ -136,6 +136,15 @@ final class StagedFile extends ChannelFile
         }
     }
 
+    @Override
+    public void writeAhead(final int offset, final ByteBuffer source)
+    {
+        final int end = offset + source.remaining();
+        Invariant.check(offset <= reachedTo && end <= allocatedTo, "what is written is allocated", offset, end);
+        write(source, offset);
+        reachedTo = Math.max(reachedTo, end);
+    }
+
     private void reach(final int end)
     {
         if (reachedTo < end)

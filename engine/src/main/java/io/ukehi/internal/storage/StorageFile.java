@@ -108,6 +108,16 @@ public interface StorageFile extends AutoCloseable
     }
 
     /**
+     * Writes bytes to an allocated range of the file, and leaves {@link #buffer()} as it is. So another thread may
+     * store into that range meanwhile.
+     *
+     * @param offset in the file, where the last write has ended.
+     * @param source from its position to its limit. It ends with a page of the file.
+     * @throws StorageException if the write fails. The range on the disk is then unknown.
+     */
+    void writeAhead(int offset, ByteBuffer source);
+
+    /**
      * Overwrites the old bytes that a recycled file still has after its last new one with zeros. Not durable on return.
      */
     default void clearRest()

@@ -38,6 +38,8 @@ final class CrashableLog
         this.durable = durable;
         harness = new LogHarness(disk, durability);
         harness.segmentLength = SEGMENT_LENGTH;
+        // So the first half of a segment gets trailers, and the second half marks in the header.
+        harness.pageLength = 1024;
         harness.history = most;
     }
 

@@ -133,6 +133,18 @@ class LogCrashTest
                 fill(log, 3);
             }
         },
+        BATCHES_THAT_REACH_THEIR_TRAILER
+        {
+            @Override
+            void tell(final CrashableLog log)
+            {
+                for (int i = 0; i < 24; i++)
+                {
+                    log.appendSurely(3 == i % 6 ? 1_900 : 10);
+                    log.sync();
+                }
+            }
+        },
         CLOSED_AND_OPENED
         {
             @Override

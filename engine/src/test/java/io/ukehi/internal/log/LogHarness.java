@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ public final class LogHarness implements AutoCloseable
     final Storage storage;
     final Durability durability;
     public int segmentLength = SEGMENT_LENGTH;
+    int pageLength = StorageFile.PAGE_LENGTH;
     long bootId = BOOT_ID;
     CorruptionPolicy policy = CorruptionPolicy.REFUSE_START;
     public LogHistory history = new LogHistory();
@@ -58,7 +60,7 @@ public final class LogHarness implements AutoCloseable
         log = SegmentedLog.open(
             storage,
             config(durability).segmentLength(segmentLength).bootId(bootId).corruptionPolicy(policy)
-                .errorHandler(errors::add),
+                .pageLength(pageLength).errorHandler(errors::add),
             () -> nowNs);
         return this;
     }

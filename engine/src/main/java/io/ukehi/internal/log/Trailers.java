@@ -1,0 +1,110 @@
+package io.ukehi.internal.log;
+
+import static io.ukehi.internal.segment.DurableMark.TRAILER_LENGTH;
+
+import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.segment.DurableMark;
+import io.ukehi.internal.storage.StorageFile;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes durable marks behind the batches of the active segment. A batch, the zeros after it and its trailer are
+ * neighbouring pages, so the disk gets one write instead of two.
+ * <p>
+ * The newest durable trailer is the only record of how far the log is durable, so <b>no frame may overwrite it</b>. It
+ * therefore keeps a distance that nearly every batch fits into. If one does not, {@link SegmentWriter} first forces a
+ * mark into the header. While batches are long, marks stay in the header, because so many zeros would cost more than a
+ * second write.
+ * <p>
+ * Trailers never enter the segment's buffer, in which the duty cycle may append meanwhile. Used by the writer's thread.
+ */
+final class Trailers
+{
+    /** Instead of a position. */
+    static final int NONE = 0;
+
+    /** With 3,000 writes a second, longer ones would exceed the 125 MB/s of a default cloud volume. */
+    static final int MAX_DISTANCE = 32 * 1024;
+
+    private static final int MIN_DISTANCE = 256;
+    /** The distance doubles after a longer batch and otherwise shrinks by this share, so 2 % of batches are longer. */
+    private static final int SHRINK_DIVISOR = 64;
+
+    private final int pageLength;
+    /** What follows a batch: zeros, the trailer before if the new one has moved on, and the new one. */
+    private final ByteBuffer behind;
+    private final UnsafeBuffer newest = new UnsafeBuffer(new byte[TRAILER_LENGTH]);
+    private int distance = MIN_DISTANCE;
+    private int position = NONE;
+    private boolean isNeeded;
+
+    Trailers(final int pageLength, final int segmentLength)
+    {
+        this.pageLength = pageLength;
+        behind = ByteBuffer.allocate(Math.min(MAX_DISTANCE, segmentLength) + 2 * pageLength);
+    }
+
+    /** Whether the segment has a durable trailer. */
+    boolean isInUse()
+    {
+        return NONE != position;
+    }
+
+    /** Whether the header says that the segment has a trailer, and gets no further marks. */
+    boolean isNeeded()
+    {
+        return isNeeded;
+    }
+
+    /** Whether a batch that ends here would reach the newest trailer. */
+    boolean isReachedBy(final int end)
+    {
+        return isInUse() && end >= position;
+    }
+
+    /** Returns the position for the trailer of a batch; {@link #NONE} if its mark belongs into the header. */
+    int place(final int begin, final int end, final int segmentLength)
+    {
+        distance = end - begin > distance ? Math.min(2 * distance, 2 * MAX_DISTANCE) :
+            Math.max(MIN_DISTANCE, distance - distance / SHRINK_DIVISOR);
+        // A page of its own, so that a lost write of one page never takes frames together with their mark.
+        final long endOfPage = Math.max(BitUtil.align((long)end + distance + TRAILER_LENGTH, pageLength),
+            BitUtil.align((long)end, pageLength) + pageLength);
+        return distance > MAX_DISTANCE || endOfPage > segmentLength || endOfPage - end > behind.capacity() ? NONE :
+            Math.max(position, (int)endOfPage - TRAILER_LENGTH);
+    }
+
+    /** Writes everything from the end of a batch to the end of its trailer. The caller forces it. */
+    void write(final StorageFile file, final int end, final int newPosition, final DurableMark mark)
+    {
+        final byte[] bytes = zeros(newPosition + TRAILER_LENGTH - end);
+        if (isInUse() && position != newPosition)
+        {
+            CoverageMark.TRAILER_MOVED.hit();
+            newest.getBytes(0, bytes, position - end, TRAILER_LENGTH);
+        }
+        mark.putAsTrailer(newest, newPosition);
+        newest.getBytes(0, bytes, newPosition - end, TRAILER_LENGTH);
+        file.writeAhead(end, behind);
+        isNeeded = isInUse();
+        position = newPosition;
+    }
+
+    /** Overwrites all trailers after the last frame with zeros. The header must have a newer durable mark. */
+    void erase(final StorageFile file, final int end)
+    {
+        zeros(position + TRAILER_LENGTH - end);
+        file.writeAhead(end, behind);
+        position = NONE;
+        isNeeded = false;
+    }
+
+    private byte[] zeros(final int length)
+    {
+        Arrays.fill(behind.clear().limit(length).array(), 0, length, (byte)0);
+        return behind.array();
+    }
+}
