@@ -108,6 +108,11 @@ public final class ClusterBenchmark implements Callable<Integer>
             "Without --model-fsync, an fsync takes " + MODEL_FORCE_DEFAULT_US + " us.")
     private Integer modelWrites;
 
+    @Option(names = "--model-slice", paramLabel = "MILLISECONDS", defaultValue = "0",
+        description = "Makes --model-writes a quota for each slice of so much time, as a cgroup has it. " +
+            "0 spaces the writes evenly.")
+    private int modelSliceMs;
+
     @Option(names = "--port", defaultValue = "23000", description = "First of 100 ports.")
     private int basePort;
 
@@ -252,8 +257,9 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** Null for the real disks. */
     private DiskModel disk()
     {
-        return null == modelForceUs && null == modelWrites ? null : new DiskModel(
-            null == modelForceUs ? MODEL_FORCE_DEFAULT_US : modelForceUs, null == modelWrites ? 0 : modelWrites);
+        return null == modelForceUs && null == modelWrites && 0 == modelSliceMs ? null : new DiskModel(
+            null == modelForceUs ? MODEL_FORCE_DEFAULT_US : modelForceUs, null == modelWrites ? 0 : modelWrites,
+            modelSliceMs);
     }
 
     private void prepareModel()
@@ -262,6 +268,11 @@ public final class ClusterBenchmark implements Callable<Integer>
         {
             throw new ParameterException(
                 spec.commandLine(), "--model-fsync must be 0 or more, and --model-writes must be 1 or more");
+        }
+        if (modelSliceMs < 0 || modelSliceMs > 0 && null == modelWrites)
+        {
+            throw new ParameterException(
+                spec.commandLine(), "--model-slice must be 0 or more, and needs a limit from --model-writes");
         }
         for (final String option : List.of("--directory", "--check", "--groups", "--failover", "--idle-share"))
         {

@@ -7,19 +7,21 @@ import java.util.concurrent.TimeUnit;
  *
  * @param forceUs         that each fsync takes at least.
  * @param writesPerSecond that the disk completes at most; 0 for no limit.
+ * @param sliceMs         for which that limit is a quota that may be used at once; 0 if writes are evenly spaced.
  */
-record DiskModel(int forceUs, int writesPerSecond)
+record DiskModel(int forceUs, int writesPerSecond, int sliceMs)
 {
     String title()
     {
         return "modelled disk of " + forceUs + " us" +
-            (0 == writesPerSecond ? "" : " and " + writesPerSecond + " writes/s");
+            (0 == writesPerSecond ? "" : " and " + writesPerSecond + " writes/s") +
+            (0 == sliceMs ? "" : " in slices of " + sliceMs + " ms");
     }
 
     /** The least time of an fsync that has one write. */
     long leastForceNs()
     {
-        return Math.max(TimeUnit.MICROSECONDS.toNanos(forceUs), writeNs());
+        return Math.max(TimeUnit.MICROSECONDS.toNanos(forceUs), 0 == sliceMs ? writeNs() : 0);
     }
 
     long writeNs()
@@ -31,13 +33,14 @@ record DiskModel(int forceUs, int writesPerSecond)
     @Override
     public String toString()
     {
-        return forceUs + "," + writesPerSecond;
+        return forceUs + "," + writesPerSecond + "," + sliceMs;
     }
 
     /** Returns null for the text of null. */
     static DiskModel parse(final String text)
     {
         final String[] parts = text.split(",");
-        return 2 == parts.length ? new DiskModel(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])) : null;
+        return 3 != parts.length ? null :
+            new DiskModel(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
     }
 }

@@ -48,8 +48,11 @@ final class ModelledDisk
     /** Returns the time until the writes are done. */
     private synchronized long enqueue(final int writes, final long nowNs)
     {
-        freeAtNs = nowNs + Math.max(0, freeAtNs - nowNs) + writes * model.writeNs();
-        return freeAtNs - nowNs;
+        final long sliceNs = TimeUnit.MILLISECONDS.toNanos(model.sliceMs());
+        final long sliceBeganNs = 0 == sliceNs ? nowNs : nowNs - Math.floorMod(nowNs, sliceNs);
+        freeAtNs = sliceBeganNs + Math.max(0, freeAtNs - sliceBeganNs) + writes * model.writeNs();
+        // With slices the writes are done as soon as the one whose quota they use begins.
+        return (0 == sliceNs ? freeAtNs : freeAtNs - 1 - Math.floorMod(freeAtNs - 1, sliceNs)) - nowNs;
     }
 
     private static void sleepUntil(final long timeNs)

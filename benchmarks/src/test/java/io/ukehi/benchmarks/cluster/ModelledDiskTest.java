@@ -21,7 +21,18 @@ class ModelledDiskTest
     /** Its clock stands still, so each fsync meets the queue of all before it. */
     private ModelledDisk disk(final int forceUs, final int writesPerSecond)
     {
-        return new ModelledDisk(new DiskModel(forceUs, writesPerSecond), () -> 0, ns -> waitsUs.add(ns / 1_000));
+        return new ModelledDisk(new DiskModel(forceUs, writesPerSecond, 0), () -> 0, ns -> waitsUs.add(ns / 1_000));
+    }
+
+    @Test
+    void shouldStallUntilTheNextSliceWhenTheQuotaIsUsed()
+    {
+        final ModelledDisk disk = new ModelledDisk(new DiskModel(100, 100, 20), () -> 0, ns -> waitsUs.add(ns / 1_000));
+        for (int i = 0; i < 5; i++)
+        {
+            disk.force(1);
+        }
+        assertEquals(List.of(100L, 100L, 20_000L, 20_000L, 40_000L), waitsUs);
     }
 
     @Test
