@@ -7,8 +7,8 @@ import java.util.function.LongToIntFunction;
  * <p>
  * The JVM's optimizing compiler inlines a whole duty cycle into one method, which takes it up to a second. It begins
  * again whenever a branch is taken for the first time, as after an election, and meanwhile all other hot methods wait
- * in its queue and run slowly. All steps share the one call in {@link #run}. The compiler sees many targets there, and
- * inlines none. The call costs a few nanoseconds, so use this for work per cycle or per message, not per command.
+ * in its queue and run slowly. All steps share the one call in {@link #run}. The compiler does not inline a call that
+ * has three or more frequent targets. It costs a few nanoseconds, so use this for work per cycle or per message.
  */
 public final class CompiledApart
 {

@@ -96,11 +96,9 @@ public final class HelperIdle implements IdleStrategy
         {
             reset();
             onWork.run();
-            final long ns = pauseNs.getAsLong();
-            if (ns > 0 && isWaitedFor.getAsBoolean())
+            if (pauseNs.getAsLong() > 0 && isWaitedFor.getAsBoolean())
             {
-                // Nothing but the end of the thread wakes it, because each entry would.
-                LockSupport.parkNanos(this, ns);
+                pause();
             }
         }
         else
@@ -123,6 +121,17 @@ public final class HelperIdle implements IdleStrategy
         else
         {
             Thread.yield();
+        }
+    }
+
+    /** Nobody wakes the thread, because each entry would. So it asks again and again whether the pause still holds. */
+    private void pause()
+    {
+        final long beganNs = System.nanoTime();
+        for (long leftNs = pauseNs.getAsLong(); leftNs > 0;
+            leftNs = pauseNs.getAsLong() - (System.nanoTime() - beganNs))
+        {
+            LockSupport.parkNanos(this, Math.min(leftNs, MIN_SLEEP_NS));
         }
     }
 

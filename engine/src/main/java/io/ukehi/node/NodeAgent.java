@@ -443,11 +443,11 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         closePart(commands::close);
         closePart(admin::close);
         // Readers of this counter refuse new work from now on.
-        counters.stage(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
-        counters.stage(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
+        counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
+        counters.set(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
         closePart(requests::close);
         closePart(aeron::closeLinks);
-        counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
+        counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
         closePart(counters::close);
     }
 

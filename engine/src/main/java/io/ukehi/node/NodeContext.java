@@ -749,8 +749,8 @@ public final class NodeContext
 
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
-     * says so. While this is not set, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first.
-     * 0: not by entries.
+     * says so. While this is not set, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first,
+     * unless it is so long that a leader skips it. 0: not by entries.
      */
     public NodeContext snapshotEntries(final long value)
     {
@@ -816,7 +816,7 @@ public final class NodeContext
 
     /**
      * A snapshot by entries waits until the log since the last one is this percentage of that snapshot's size. At 100,
-     * snapshots write no more than the log does. 0: it does not wait.
+     * snapshots write no more than the log does. 0: the size of a snapshot does not delay the next one.
      */
     public NodeContext snapshotLogPercent(final long value)
     {

@@ -278,9 +278,8 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     private void start()
     {
         final LogFlusher flusher = storage.log.flusher();
-        final long leastPauseNs = context.forcePauseNs();
         final HelperIdle flusherIdle = HelperIdle.ofFlusher(
-            flusher.isBatching(), () -> Math.max(leastPauseNs, flusher.pauseNs()), HelperIdle.MIN_SLEEP_NS,
+            flusher.isBatching(), flusher::pauseNs, HelperIdle.MIN_SLEEP_NS,
             () -> helperSleepNs(HelperIdle.MAX_SLEEP_NS), flusher::isWaitedFor, sleeper::wake);
         flusher.waker(flusherIdle::wake);
         final HelperIdle snapshotsIdle = new HelperIdle(this::snapshotsSleepNs, () -> false, sleeper::wake);

@@ -23,6 +23,7 @@ import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.CorruptionPolicy;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -80,6 +81,8 @@ final class NodeStorage
             .hasPeers(hasPeers())
             .errorHandler(errors)
             .hasSnapshots(SnapshotStore.isIn(snapshotStorage))
+            .forcePauseNs(context.forcePauseNs())
+            .secret(new SecureRandom().nextLong())
             .bootId(BootId.read());
         directory = MemberDirectory.open(
             storage, context.clusterId(), context.groupId(), context.memberId(),

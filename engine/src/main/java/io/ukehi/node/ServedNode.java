@@ -374,6 +374,9 @@ final class ServedNode implements ServedMember
             metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
             metrics.histogram("ukehi_force_duration_seconds",
                 "Time in which the disk made a batch of entries durable", log.forceTimes());
+            metrics.gauge("ukehi_force_pause_seconds",
+                "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
+                log.forcePauseNs() / 1e9);
         }
         addSpace("disk", "the data directory",
             DirectorySpace.of(Path.of(context.dataDirectoryName())), metrics);

@@ -10,8 +10,8 @@ import io.ukehi.log.Durability;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -103,14 +103,15 @@ class HelperIdleTest
         helper.join();
     }
 
-    /** The pause lasts for ever here, until the helper is ended. */
+    /** The pause lasts for ever here, until it is called off. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldPauseAfterWorkIfThereIsMoreAlready() throws Exception
     {
         final AtomicInteger waiting = new AtomicInteger();
+        final AtomicLong pauseNs = new AtomicLong(TimeUnit.HOURS.toNanos(1));
         final HelperIdle idle = new HelperIdle(
-            0, () -> TimeUnit.HOURS.toNanos(1), 1, () -> 1, () -> waiting.get() > 0, () -> {});
+            0, pauseNs::get, 1, () -> 1, () -> waiting.get() > 0, () -> {});
         idle.idle(1);
         waiting.set(1);
         final Thread helper = new Thread(() -> idle.idle(1));
@@ -118,8 +119,9 @@ class HelperIdleTest
         await("a pause", () -> Thread.State.TIMED_WAITING == helper.getState());
         idle.wake();
         idle.rouse();
-        assertEquals(Thread.State.TIMED_WAITING, helper.getState());
-        LockSupport.unpark(helper);
+        helper.join(20);
+        assertTrue(helper.isAlive());
+        pauseNs.set(0);
         helper.join();
     }
 

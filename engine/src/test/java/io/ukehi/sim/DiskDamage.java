@@ -302,7 +302,7 @@ final class DiskDamage
             final boolean isTrailer =
                 0 != tag && tag == ownTag && offset == buffer.getLong(offset + MARK_OWN_POSITION_OFFSET, LITTLE_ENDIAN);
             final long number = isInHeader || isTrailer ? number(contents, offset) : 0;
-            tag = 0 == tag && 0 != number ? ownTag : tag;
+            tag = 0 != number && 0 != ownTag && (0 == tag || number > highest) ? ownTag : tag;
             newest = number > highest ? offset : newest;
             highest = Math.max(highest, number);
         }

@@ -175,7 +175,7 @@ final class MutantCatalogue
             "            forceMark(0, commitIndex);\n",
             "            nextForced(0, commitIndex);\n            writeToHeader();\n");
         add(49, "a trailer that moves on erases the one before", "internal/log/Trailers",
-            "            newest.getBytes(0, bytes, position - end, TRAILER_LENGTH);\n", "");
+            "            bytes.putBytes(position - end, newest, 0, TRAILER_LENGTH);\n", "");
         add(48, "a trailer does not count as a mark", "internal/segment/SegmentMarks",
             "if (number > newest.number())", "if (false)");
         add(57, "the header of a new segment is not written", "internal/log/SegmentWriter",

@@ -33,6 +33,8 @@ public final class LogConfig
     boolean hasSnapshots;
     long bootId;
     long logId;
+    long secret;
+    long forcePauseNs;
     ErrorHandler errorHandler = error -> {};
 
     /** Learns that the disk has become full, usually on the flusher's thread. */
@@ -118,6 +120,20 @@ public final class LogConfig
     public LogConfig logId(final long id)
     {
         logId = id;
+        return this;
+    }
+
+    /** A random number that no client can learn, so that no command can contain a valid trailer. */
+    public LogConfig secret(final long number)
+    {
+        secret = number;
+        return this;
+    }
+
+    /** Least value of {@link LogFlusher#pauseNs()} after a force. */
+    public LogConfig forcePauseNs(final long ns)
+    {
+        forcePauseNs = ns;
         return this;
     }
 

@@ -27,6 +27,8 @@ public final class LogFlusher implements Agent
     private volatile long restRequest;
     private volatile long restGranted;
     private volatile Runnable waker = () -> {};
+    /** Whether the last step has forced a batch. */
+    private boolean hasForced;
 
     LogFlusher(
         final FlushQueue queue,
@@ -53,6 +55,7 @@ public final class LogFlusher implements Agent
     @Override
     public int doWork()
     {
+        hasForced = false;
         final long request = restRequest;
         if (0 != (request & 1))
         {
@@ -89,6 +92,7 @@ public final class LogFlusher implements Agent
         }
         writer.writeTo(queue.position(number), queue.index(number), commitIndex.getAsLong());
         queue.complete(number);
+        hasForced = true;
         return 1;
     }
 
@@ -110,10 +114,13 @@ public final class LogFlusher implements Agent
         return 0 != (request & 1) ? restGranted != request : isBatching && queue.submitted() != queue.completed();
     }
 
-    /** The flusher's thread: how long it should gather entries after a force during which more have come. */
+    /**
+     * The flusher's thread: how long it should gather entries after its last step, if more have come meanwhile. The
+     * result becomes 0 when the duty cycle waits for the flusher.
+     */
     public long pauseNs()
     {
-        return isBatching && 0 == (restRequest & 1) ? writer.pace.pauseNs() : 0;
+        return hasForced && 0 == (restRequest & 1) ? writer.pace.pauseNs() : 0;
     }
 
     /** Whether the flusher writes and forces appended entries. Otherwise the duty cycle does. */

@@ -389,10 +389,15 @@ final class LogRecovery
     private int putMark(final LogSegment newest)
     {
         final boolean isKept = null != detached && marks.isMarked();
-        return mark.put(newest.buffer(), config.markFlags(),
+        mark.next(config.markFlags(),
             isKept ? Math.max(tail.index(), marks.newest().durableIndex()) : tail.index(),
             isKept ? Math.max(newest.end, marks.durablePosition()) : newest.end,
             knownCommitIndex(), config.bootId);
+        if (null != marks)
+        {
+            marks.passTagTo(mark);
+        }
+        return mark.putInHeader(newest.buffer());
     }
 
     /**

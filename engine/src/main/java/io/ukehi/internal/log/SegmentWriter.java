@@ -30,21 +30,20 @@ final class SegmentWriter
     private final NanoClock clock;
     /** Time that the disk takes for a batch. */
     final LatencyHistogram forceTimes = new LatencyHistogram();
-    final ForcePace pace = new ForcePace();
+    final ForcePace pace;
     private final long bootId;
-    private final long logId;
     /** Flags of every mark: {@link DurableMark#UNFORCED} or 0. */
     private final int flags;
     private final boolean isForcing;
     private LogSegment segment;
     private int offset;
     private boolean isHeaderDue;
-    /** Whether intact entries may follow the end of the log, which no trailer may overwrite. */
-    private boolean isBeforeDamage;
     private long durableIndex;
-    /** While damage is being repaired, marks keep this durable position, which is after the damage. */
-    private int vouchedPosition;
-    private long vouchedIndex;
+    /**
+     * While damage is being repaired: the marks that were found, whose durable position is after the damage. No trailer
+     * is written then, because it would overwrite intact entries. Otherwise null.
+     */
+    private SegmentMarks beforeRepair;
     /** Sequence of {@link #segment}, for other threads. All earlier segments are completely in their files. */
     volatile long sequence;
 
@@ -52,9 +51,9 @@ final class SegmentWriter
     {
         this.clock = clock;
         this.mark = mark;
-        this.trailers = new Trailers(config.pageLength, config.segmentLength);
+        this.trailers = new Trailers(config);
+        this.pace = new ForcePace(config.forcePauseNs);
         this.bootId = config.bootId;
-        this.logId = config.logId;
         this.flags = config.markFlags();
         this.isForcing = Durability.ASYNC != config.durability;
     }
@@ -75,9 +74,7 @@ final class SegmentWriter
         offset = newOffset;
         durableIndex = index;
         isHeaderDue = isFresh;
-        isBeforeDamage = false;
-        vouchedPosition = 0;
-        vouchedIndex = 0;
+        beforeRepair = null;
     }
 
     /**
@@ -86,14 +83,8 @@ final class SegmentWriter
      */
     void resetBeforeDamage(final LogSegment newSegment, final int newOffset, final long index)
     {
-        final SegmentMarks marks = SegmentMarks.of(newSegment.file());
         reset(newSegment, newOffset, index, false);
-        isBeforeDamage = true;
-        if (marks.isMarked())
-        {
-            vouchedPosition = marks.durablePosition();
-            vouchedIndex = marks.newest().durableIndex();
-        }
+        beforeRepair = SegmentMarks.of(newSegment.file());
     }
 
     /** Makes everything up to a position durable, the end of the entry with this index. */
@@ -107,11 +98,11 @@ final class SegmentWriter
             segment = next;
             sequence = next.sequence;
             offset = SegmentHeader.LENGTH;
-            Invariant.check(0 == vouchedPosition, "nothing is left behind in a segment that is full", sequence);
+            Invariant.check(null == beforeRepair, "nothing is left behind in a segment that is full", sequence);
             isHeaderDue = true;
             next = segment.next;
         }
-        write((int)(position - segment.basePosition), index, commitIndex, !isBeforeDamage);
+        write((int)(position - segment.basePosition), index, commitIndex, null == beforeRepair);
     }
 
     /**
@@ -177,8 +168,7 @@ final class SegmentWriter
         nextForced(0, commitIndex);
         if (Trailers.NONE != trailer)
         {
-            // Clients know neither the log's id nor the machine's boot id.
-            mark.tag((logId ^ bootId) + sequence, trailers.isInUse());
+            trailers.tag(mark);
         }
         if (!trailers.isNeeded())
         {
@@ -253,8 +243,14 @@ final class SegmentWriter
 
     private void next(final int newFlags, final long commitIndex)
     {
-        mark.next(flags | newFlags, Math.max(durableIndex, vouchedIndex), Math.max(offset, vouchedPosition),
-            commitIndex, bootId);
+        if (null == beforeRepair || !beforeRepair.isMarked())
+        {
+            mark.next(flags | newFlags, durableIndex, offset, commitIndex, bootId);
+            return;
+        }
+        mark.next(flags | newFlags, Math.max(durableIndex, beforeRepair.newest().durableIndex()),
+            Math.max(offset, beforeRepair.durablePosition()), commitIndex, bootId);
+        beforeRepair.passTagTo(mark);
     }
 
     /** Writes and forces a mark in the header, with {@link DurableMark#CLEAN} or 0. */

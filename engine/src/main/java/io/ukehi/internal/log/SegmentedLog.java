@@ -349,6 +349,12 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return sync.writer.forceTimes;
     }
 
+    /** Pause between forces under load, by the settings or because the disk is throttled. Any thread. */
+    public long forcePauseNs()
+    {
+        return sync.writer.pace.pauseNs();
+    }
+
     /** Bytes of sealed segments that the scrub has found intact. Any thread. */
     public long scrubbedBytes()
     {

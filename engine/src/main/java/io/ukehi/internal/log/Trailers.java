@@ -6,7 +6,6 @@ import io.ukehi.internal.CoverageMark;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.storage.StorageFile;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,7 +25,7 @@ final class Trailers
     /** Instead of a position. */
     static final int NONE = 0;
 
-    /** With 3,000 writes a second, longer ones would exceed the 125 MB/s of a default cloud volume. */
+    /** A default cloud volume allows about 40 KiB for each of its writes, so more zeros would cost more than one. */
     static final int MAX_DISTANCE = 32 * 1024;
 
     private static final int MIN_DISTANCE = 256;
@@ -36,15 +35,20 @@ final class Trailers
     private final int pageLength;
     /** What follows a batch: zeros, the trailer before if the new one has moved on, and the new one. */
     private final ByteBuffer behind;
+    private final UnsafeBuffer bytes;
     private final UnsafeBuffer newest = new UnsafeBuffer(new byte[TRAILER_LENGTH]);
     private int distance = MIN_DISTANCE;
     private int position = NONE;
     private boolean isNeeded;
+    /** Changes whenever trailers begin, so that an old one that was never erased on the disk is not taken for new. */
+    private long tag;
 
-    Trailers(final int pageLength, final int segmentLength)
+    Trailers(final LogConfig config)
     {
-        this.pageLength = pageLength;
-        behind = ByteBuffer.allocate(Math.min(MAX_DISTANCE, segmentLength) + 2 * pageLength);
+        pageLength = config.pageLength;
+        tag = config.secret ^ config.logId;
+        behind = ByteBuffer.allocateDirect(Math.min(MAX_DISTANCE, config.segmentLength) + 2 * pageLength);
+        bytes = new UnsafeBuffer(behind);
     }
 
     /** Whether the segment has a durable trailer. */
@@ -68,26 +72,34 @@ final class Trailers
     /** Returns the position for the trailer of a batch; {@link #NONE} if its mark belongs into the header. */
     int place(final int begin, final int end, final int segmentLength)
     {
-        distance = end - begin > distance ? Math.min(2 * distance, 2 * MAX_DISTANCE) :
+        final int length = end - begin;
+        distance = length > distance ? Math.min(2 * distance, length > MAX_DISTANCE ? 2 * MAX_DISTANCE : MAX_DISTANCE) :
             Math.max(MIN_DISTANCE, distance - distance / SHRINK_DIVISOR);
-        // A page of its own, so that a lost write of one page never takes frames together with their mark.
+        // The trailer gets a page of its own, so that a disk that loses one does not take frames and their mark.
         final long endOfPage = Math.max(BitUtil.align((long)end + distance + TRAILER_LENGTH, pageLength),
             BitUtil.align((long)end, pageLength) + pageLength);
         return distance > MAX_DISTANCE || endOfPage > segmentLength || endOfPage - end > behind.capacity() ? NONE :
             Math.max(position, (int)endOfPage - TRAILER_LENGTH);
     }
 
+    /** Makes a mark the next trailer. */
+    void tag(final DurableMark mark)
+    {
+        tag += isInUse() ? 0 : 1;
+        mark.tag(tag, isInUse());
+    }
+
     /** Writes everything from the end of a batch to the end of its trailer. The caller forces it. */
     void write(final StorageFile file, final int end, final int newPosition, final DurableMark mark)
     {
-        final byte[] bytes = zeros(newPosition + TRAILER_LENGTH - end);
+        zeros(newPosition + TRAILER_LENGTH - end);
         if (isInUse() && position != newPosition)
         {
             CoverageMark.TRAILER_MOVED.hit();
-            newest.getBytes(0, bytes, position - end, TRAILER_LENGTH);
+            bytes.putBytes(position - end, newest, 0, TRAILER_LENGTH);
         }
         mark.putAsTrailer(newest, newPosition);
-        newest.getBytes(0, bytes, newPosition - end, TRAILER_LENGTH);
+        bytes.putBytes(newPosition - end, newest, 0, TRAILER_LENGTH);
         file.writeAhead(end, behind);
         isNeeded = isInUse();
         position = newPosition;
@@ -102,9 +114,9 @@ final class Trailers
         isNeeded = false;
     }
 
-    private byte[] zeros(final int length)
+    private void zeros(final int length)
     {
-        Arrays.fill(behind.clear().limit(length).array(), 0, length, (byte)0);
-        return behind.array();
+        behind.clear().limit(length);
+        bytes.setMemory(0, length, (byte)0);
     }
 }

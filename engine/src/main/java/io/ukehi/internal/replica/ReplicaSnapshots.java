@@ -52,6 +52,8 @@ final class ReplicaSnapshots
     private boolean isAsked;
     /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
     private boolean hasHandedOver;
+    /** A leader without peers skips no snapshot. */
+    private boolean hasPeers;
 
     // The snapshot that is being taken.
     private SnapshotOutput output;
@@ -83,7 +85,7 @@ final class ReplicaSnapshots
         this.log = log;
         this.applier = applier;
         this.schedule = new SnapshotSchedule(
-            policy, memberId, length -> length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
+            policy, memberId, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
         this.skipped = new SkippedSnapshots(policy);
         this.rate = new RateLimit(policy.bytesPerSecond(), BURST_SLICES * (long)policy.sliceLength());
         this.exchange = new SnapshotExchange(store, log, this);
@@ -214,6 +216,7 @@ final class ReplicaSnapshots
 
     private boolean isDue(final Raft raft, final long nowNs)
     {
+        hasPeers = raft.configuration().members().length > 1;
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
                 store.newest(), nowNs) &&

@@ -9,7 +9,6 @@ import io.ukehi.internal.snapshot.SnapshotInput;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.internal.snapshot.SnapshotStore;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -42,7 +42,7 @@ public final class DurableMark
     /** The mark before this one is durable as a trailer, and later marks may exist only as trailers. */
     public static final int TRAILER_NEEDED = 8;
 
-    /** A trailer has two sectors with the same mark, so that damage to one of them loses nothing. */
+    /** A trailer has two sectors with the same mark, so that wrong bits in one of them lose nothing. */
     public static final int TRAILER_LENGTH = 2 * StorageFile.SECTOR_LENGTH;
 
     private static final int NUMBER_OFFSET = 0;
@@ -218,6 +218,11 @@ public final class DurableMark
     private static int offset(final long number)
     {
         return 0 == (number & 1) ? StorageFile.SECTOR_LENGTH : 2 * StorageFile.SECTOR_LENGTH;
+    }
+
+    long tag()
+    {
+        return tag;
     }
 
     long number()

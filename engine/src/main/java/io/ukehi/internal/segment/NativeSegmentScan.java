@@ -45,6 +45,12 @@ public final class NativeSegmentScan extends SegmentScan
         return marks;
     }
 
+    /** As {@link SegmentMarks#isTrailerLost()}. Where a segment follows, its header shows whether frames are lost. */
+    public boolean isTrailerLost()
+    {
+        return isNewest && marks.isTrailerLost();
+    }
+
     @Override
     public boolean begin(final LogTail tail, final long sequenceBefore)
     {
@@ -118,7 +124,7 @@ public final class NativeSegmentScan extends SegmentScan
         }
         final RecoveryTable.Place found = place(at);
         // Something before a damaged mark was durable, and anything may have been before a lost trailer.
-        final boolean isVouched = at < marks.durablePosition() || marks.isTrailerLost() ||
+        final boolean isVouched = at < marks.durablePosition() || isTrailerLost() ||
             (isForced && marks.isDamaged() && RecoveryTable.Place.ZEROS != found);
         final RecoveryCase row = RecoveryTable.of(found, isVouched, isNewest, isForced);
         return switch (row.kind())
@@ -182,7 +188,7 @@ public final class NativeSegmentScan extends SegmentScan
 
     private String durability()
     {
-        final String vouched = marks.isTrailerLost() ?
+        final String vouched = isTrailerLost() ?
             "the durable mark behind the last frame is destroyed, and frames may be lost with it" :
             "durable up to offset " + marks.durablePosition();
         return (isNewest ? vouched : "a segment that is not the newest is durable whole") +

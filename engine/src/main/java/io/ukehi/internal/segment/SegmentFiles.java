@@ -186,12 +186,11 @@ public final class SegmentFiles implements AutoCloseable
         {
             return false;
         }
-        final DurableMark note = new DurableMark();
-        final boolean hasMark = note.read(file.head());
+        final SegmentMarks marks = SegmentMarks.of(file);
         return isHalfStored ?
-            hasMark || !EntryFrame.isZero(
+            marks.isMarked() || !EntryFrame.isZero(
                 file.buffer(), SegmentHeader.LENGTH, file.length() - SegmentHeader.LENGTH) :
-            hasMark && note.durablePosition() > SegmentHeader.LENGTH;
+            marks.durablePosition() > SegmentHeader.LENGTH;
     }
 
     /** The scans of all used segments. */

@@ -19,6 +19,7 @@ public final class SegmentMarks
     private static final int WINDOW_LENGTH = 64 * 1024;
 
     private final DurableMark newest = new DurableMark();
+    private final DurableMark tagged = new DurableMark();
     /** By the number of the sector. */
     private final BitSet trailers = new BitSet();
     private final boolean isMarked;
@@ -32,8 +33,7 @@ public final class SegmentMarks
         isDamaged = hasHeader && !newest.areSoundOrUnwritten(head);
         // If a mark is damaged, it may be the one that has ended the need.
         final long neededNumber = newest.isTrailerNeeded() && !isDamaged ? newest.number() - 1 : 0;
-        final DurableMark tagged = new DurableMark();
-        isTrailerLost = isMarked && tagged.read(head, DurableMark.TAGGED) && readTrailers(file, tagged) < neededNumber;
+        isTrailerLost = isMarked && tagged.read(head, DurableMark.TAGGED) && readTrailers(file) < neededNumber;
     }
 
     public static SegmentMarks of(final StorageFile file)
@@ -55,7 +55,7 @@ public final class SegmentMarks
     }
 
     /** Returns the highest number of a trailer; 0 if there is none. */
-    private long readTrailers(final StorageFile file, final DurableMark tagged)
+    private long readTrailers(final StorageFile file)
     {
         final UnsafeBuffer window = new UnsafeBuffer(new byte[Math.min(WINDOW_LENGTH, file.length())]);
         long highest = 0;
@@ -106,7 +106,7 @@ public final class SegmentMarks
      * Whether the header needs a trailer that is not there. No crash causes that, so damage has destroyed the end of
      * the log, and nobody knows how many frames went with the trailer.
      */
-    public boolean isTrailerLost()
+    boolean isTrailerLost()
     {
         return isTrailerLost;
     }
@@ -114,6 +114,15 @@ public final class SegmentMarks
     public boolean hasTrailers()
     {
         return !trailers.isEmpty();
+    }
+
+    /** Lets a new mark name the trailers while they stay, so that a start never takes them for remains of frames. */
+    public void passTagTo(final DurableMark next)
+    {
+        if (hasTrailers())
+        {
+            next.tag(tagged.tag(), false);
+        }
     }
 
     /** Whether a byte belongs to a sound sector of a trailer. */

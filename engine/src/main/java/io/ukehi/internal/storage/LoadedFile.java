@@ -228,5 +228,7 @@ final class LoadedFile extends ChannelFile
         final int from = unreadablePages.get(offset / PAGE_LENGTH) ? offset - offset % PAGE_LENGTH : offset;
         final int to = unreadablePages.get(end / PAGE_LENGTH) ? Math.min(length, BitUtil.align(end, PAGE_LENGTH)) : end;
         write(view.limit(to).position(from), from);
+        // Later writes must keep to their range, because the file may have bytes there that the buffer has not.
+        unreadablePages.clear(from / PAGE_LENGTH, Math.ceilDiv(to, PAGE_LENGTH));
     }
 }

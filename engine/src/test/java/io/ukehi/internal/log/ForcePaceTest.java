@@ -16,7 +16,7 @@ class ForcePaceTest
     private static final long S = 1_000_000_000;
     private static final long FORCE_NS = 100 * US;
 
-    private final ForcePace pace = new ForcePace();
+    private ForcePace pace = new ForcePace(0);
     private long nowNs = -7 * S;
     private long stalledNs;
     private long pausedNs;
@@ -53,11 +53,12 @@ class ForcePaceTest
     }
 
     @ParameterizedTest
-    @CsvSource({"3000, 100", "3000, 20", "500, 100", "200, 50"})
-    void shouldEndTheStallsOfAThrottledDiskAndStillUseIt(final int perSecond, final int sliceMs)
+    @CsvSource({"3000, 100, 0", "3000, 20, 0", "500, 100, 0", "200, 50, 0", "3000, 100, 120"})
+    void shouldEndTheStallsOfAThrottledDiskAndStillUseIt(final int perSecond, final int sliceMs, final int setUs)
     {
+        pace = new ForcePace(setUs * US);
         final LongUnaryOperator disk = throttled(perSecond, sliceMs * MS);
-        run(2, 4096, disk);
+        run(3, 4096, disk);
         run(100, 4096, disk);
         assertTrue(stalledNs < S, () -> "stalled for " + stalledNs / MS + " ms of 100 s");
         assertTrue(forces > 75L * perSecond, () -> forces + " forces in 100 s");
@@ -68,7 +69,23 @@ class ForcePaceTest
     {
         run(5, 4096, throttled(3000, 100 * MS));
         assertTrue(pace.pauseNs() > 0);
-        run(300, 4096, beganNs -> beganNs + FORCE_NS);
+        run(20, 4096, beganNs -> beganNs + FORCE_NS);
+        assertEquals(0, pace.pauseNs());
+    }
+
+    @Test
+    void shouldSoonEndAPauseAfterADisturbanceThatEndsByItself()
+    {
+        final LongUnaryOperator disturbed = beganNs -> beganNs + (0 == forces % 12 ? 150 * MS : FORCE_NS);
+        while (0 == pace.pauseNs())
+        {
+            final long endedNs = disturbed.applyAsLong(nowNs);
+            pace.onForce(4096, nowNs, endedNs);
+            nowNs = endedNs;
+            forces++;
+        }
+        run(20, 4096, beganNs -> beganNs + (0 == forces % 500 ? 3 * MS : FORCE_NS));
+        run(40, 4096, beganNs -> beganNs + FORCE_NS);
         assertEquals(0, pace.pauseNs());
     }
 

@@ -235,6 +235,69 @@ class TrailersTest
         RecoveryTest.assertDamaged(disk, "(entry 39)");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldSurviveADamagedMarkAndAPowerCutDuringRecovery(final int sector)
+    {
+        killedAfter(40);
+        disk.flipBit(FIRST, sector * SECTOR, 3);
+        boolean isCut = true;
+        for (int operations = 0; isCut; operations++)
+        {
+            final SimDisk failing = disk.afterKill();
+            failing.faults(SimDiskFaults.powerCutAt(failing.operations() + operations));
+            try
+            {
+                harness(failing).open();
+                isCut = false;
+            }
+            catch (final SimDisk.PowerCut ex)
+            {
+                assertEquals(40, harness(failing.afterPowerCut(new SplittableRandom(1))).open().log.lastIndex());
+            }
+        }
+    }
+
+    /** The numbers of marks decide which of the two in the header remains. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldNotTakeASegmentForUnusedThatHasLostItsHeaderAndOneMark(final int batchesBefore)
+    {
+        final LogHarness harness = rolledAfter(batchesBefore);
+        for (int i = 0; i < 10; i++)
+        {
+            batch(harness, 1, 200);
+        }
+        harness.log.abandon();
+        disk.overwrite(SegmentFiles.fileName(1), 0, new byte[2 * SECTOR]);
+        RecoveryTest.assertDamaged(disk, SegmentFiles.fileName(1));
+    }
+
+    private LogHarness rolledAfter(final int batches)
+    {
+        final LogHarness harness = harness(disk).open();
+        for (int i = 0; i < batches; i++)
+        {
+            batch(harness, 1, 200);
+        }
+        batch(harness, 31, 2_000);
+        return harness;
+    }
+
+    @Test
+    void shouldNotCountTrailersAsLostEntriesAtASecondStartDuringARepair()
+    {
+        killedAfter(40);
+        disk.flipBit(FIRST, ends.get(30) + 60, 1);
+        for (int start = 0; start < 3; start++)
+        {
+            final LogHarness next = harness(disk);
+            next.policy = CorruptionPolicy.ALERT_AND_CONTINUE;
+            assertEquals(40, next.open().log.recovery().doubtfulTo());
+            next.log.abandon();
+        }
+    }
+
     @Test
     void shouldTakeNoCommandForATrailer()
     {
@@ -242,7 +305,7 @@ class TrailersTest
         final DurableMark forged = new DurableMark();
         for (int i = 0; i < 100; i++)
         {
-            forged.next(0, 1_000, SEGMENT_LENGTH, 1_000, LogHarness.BOOT_ID).tag(LogHarness.LOG_ID, true);
+            forged.next(0, 1_000, SEGMENT_LENGTH, 1_000, LogHarness.BOOT_ID).tag(LogHarness.LOG_ID - 1, true);
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[DurableMark.TRAILER_LENGTH]);
         final int position = trailerPosition() + PAGE;
