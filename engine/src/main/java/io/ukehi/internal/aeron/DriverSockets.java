@@ -23,7 +23,8 @@ import org.agrona.concurrent.AgentInvoker;
  */
 public final class DriverSockets
 {
-    private static final int MAX_CYCLES = 16;
+    /** So many datagrams of the default length fill one write of a {@link GatheringSocket}. */
+    private static final int MAX_CYCLES = 46;
 
     /** In bytes. If a publication has sent this much at once, it may still have the rest of a long message. */
     private static final int LONG_DATAGRAM = 1024;
