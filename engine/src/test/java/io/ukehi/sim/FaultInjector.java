@@ -226,6 +226,16 @@ final class FaultInjector
         }
     }
 
+    /** A cut is rare and has many steps, so a process that ends at a random time hardly ever ends within one. */
+    void beforeCut(final SimNode node)
+    {
+        if (!world.isHealed() && !world.latecomers().isUnderWay() && settings.crashWeight > 0 && 0 == random.nextInt(6))
+        {
+            node.disk().plan(
+                random.nextBoolean() ? FaultKind.POWER_CUT_AT_DISK : FaultKind.KILL_AT_DISK, random.nextInt(10));
+        }
+    }
+
     private void strikeNode(final SimNode node)
     {
         final FaultKind kind = DEATHS[random.nextInt(DEATHS.length)];

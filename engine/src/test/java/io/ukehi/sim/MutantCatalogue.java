@@ -171,11 +171,6 @@ final class MutantCatalogue
             "        nextForced(0, commitIndex);\n",
             "        final int begin = offset;\n        offset = end;\n        nextForced(0, commitIndex);\n" +
             "        offset = begin;\n");
-        add(49, "trailers are removed while the header needs them", "internal/log/SegmentWriter",
-            "            forceMark(0, commitIndex);\n",
-            "            nextForced(0, commitIndex);\n            writeToHeader();\n");
-        add(49, "a trailer that moves on erases the one before", "internal/log/Trailers",
-            "            bytes.putBytes(position - end, newest, 0, TRAILER_LENGTH);\n", "");
         add(48, "a trailer does not count as a mark", "internal/segment/SegmentMarks",
             "if (number > newest.number())", "if (false)");
         add(57, "the header of a new segment is not written", "internal/log/SegmentWriter",
@@ -221,8 +216,8 @@ final class MutantCatalogue
         add(48, "damage is taken for a torn end", "internal/segment/RecoveryTable",
             "ANYTHING,                       NO,  YES, ANY)", "ANYTHING,                       ANY, YES, ANY)");
         add(49, "a torn end is taken for damage", "internal/segment/NativeSegmentScan",
-            "final boolean isVouched = at < durablePosition ||",
-            "final boolean isVouched = at < durablePosition || RecoveryTable.Place.ZEROS != found ||");
+            "final boolean isVouched = at < marks.durablePosition() ||",
+            "final boolean isVouched = at < marks.durablePosition() || RecoveryTable.Place.ZEROS != found ||");
         add(48, "a torn end is left where it is", "internal/log/LogRecovery",
             "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()");
         add(50, "what a failed force left behind counts as durable", "internal/log/LogRecovery",

@@ -342,6 +342,7 @@ final class ObservedLog implements RaftLog
             removed.add(digests[i]);
         }
         cutFrom = index;
+        node.world().faults().beforeCut(node);
         log.truncateFrom(index);
         cutFrom = Long.MAX_VALUE;
         forgetConfigurations(index);
