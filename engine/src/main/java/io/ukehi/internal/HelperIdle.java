@@ -127,11 +127,12 @@ public final class HelperIdle implements IdleStrategy
     /** Nobody wakes the thread, because each entry would. So it asks again and again whether the pause still holds. */
     private void pause()
     {
-        final long beganNs = System.nanoTime();
-        for (long leftNs = pauseNs.getAsLong(); leftNs > 0;
-            leftNs = pauseNs.getAsLong() - (System.nanoTime() - beganNs))
+        long sleptNs = 0;
+        for (long ns = pauseNs.getAsLong(); sleptNs < ns; ns = pauseNs.getAsLong())
         {
-            LockSupport.parkNanos(this, Math.min(leftNs, MIN_SLEEP_NS));
+            final long sliceNs = Math.min(ns - sleptNs, MIN_SLEEP_NS);
+            LockSupport.parkNanos(this, sliceNs);
+            sleptNs += sliceNs;
         }
     }
 
