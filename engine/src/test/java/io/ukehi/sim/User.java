@@ -255,7 +255,7 @@ abstract class User implements IdleStrategy
         say("does not know the outcome of a command");
         world.hit(FaultKind.UNKNOWN_OUTCOME);
         final boolean isHealthy = call.isHealthy || Phase.QUIET == phase && world.users().isLongAtRest();
-        check(!isHealthy || isShutOut, "a healthy cluster gives no unknown outcome");
+        check(!isHealthy || isShutOut || world.users().isOverloaded(), "a healthy cluster gives no unknown outcome");
         unknown.add(call);
     }
 

@@ -31,6 +31,7 @@ final class Users
     private long identity;
     private long maintenanceEndNs;
     private long restNs = Station.NEVER;
+    private long overloadEndNs;
     /** Null while there is none. */
     private OtherCluster other;
 
@@ -233,6 +234,19 @@ final class Users
     boolean isLongAtRest()
     {
         return world.timeNs() - restNs > RECOVERY_NS;
+    }
+
+    /** A leader has applied its own command, and has appended for so long since then. */
+    void onCommitDelay(final long delayNs)
+    {
+        final long timeoutNs = settings.sessionLimits.timeoutNs();
+        overloadEndNs = delayNs > timeoutNs / 2 ? world.timeNs() + 2 * timeoutNs : overloadEndNs;
+    }
+
+    /** Whether commits have lately taken so long that a leader could not renew sessions in time. */
+    boolean isOverloaded()
+    {
+        return world.timeNs() < overloadEndNs;
     }
 
     boolean isQuiet()
