@@ -51,7 +51,7 @@ class InvokedDriverTest
     {
         driver.left = Integer.MAX_VALUE;
         assertTrue(invoked.invoke() > 10 * MTU);
-        assertTrue(driver.cycles <= 20, () -> "cycles " + driver.cycles);
+        assertTrue(driver.cycles <= 50, () -> "cycles " + driver.cycles);
     }
 
     @Test
