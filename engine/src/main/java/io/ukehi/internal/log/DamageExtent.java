@@ -44,7 +44,7 @@ final class DamageExtent
         final DamageExtent extent = new DamageExtent(lastGood);
         for (final SegmentScan scan : scans)
         {
-            if (scan instanceof final NativeSegmentScan segment && segment.isTrailerLost())
+            if (scan instanceof final NativeSegmentScan segment && segment.marks().isTrailerLost())
             {
                 return DoubtFile.UNBOUNDED;
             }

@@ -131,7 +131,8 @@ final class SegmentWriter
         }
         else if (rest > 0)
         {
-            segment.file().force();
+            // With one more mark, neither of the two in the header needs a trailer.
+            forceMark(0, commitIndex);
         }
     }
 

@@ -352,7 +352,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     /** Pause between forces under load, by the settings or because the disk is throttled. Any thread. */
     public long forcePauseNs()
     {
-        return sync.writer.pace.pauseNs();
+        return sync.flusher.isBatching() ? sync.writer.pace.pauseNs() : 0;
     }
 
     /** Bytes of sealed segments that the scrub has found intact. Any thread. */

@@ -45,12 +45,6 @@ public final class NativeSegmentScan extends SegmentScan
         return marks;
     }
 
-    /** As {@link SegmentMarks#isTrailerLost()}. Where a segment follows, its header shows whether frames are lost. */
-    public boolean isTrailerLost()
-    {
-        return isNewest && marks.isTrailerLost();
-    }
-
     @Override
     public boolean begin(final LogTail tail, final long sequenceBefore)
     {
@@ -124,7 +118,7 @@ public final class NativeSegmentScan extends SegmentScan
         }
         final RecoveryTable.Place found = place(at);
         // Something before a damaged mark was durable, and anything may have been before a lost trailer.
-        final boolean isVouched = at < marks.durablePosition() || isTrailerLost() ||
+        final boolean isVouched = at < marks.durablePosition() || marks.isTrailerLost() ||
             (isForced && marks.isDamaged() && RecoveryTable.Place.ZEROS != found);
         final RecoveryCase row = RecoveryTable.of(found, isVouched, isNewest, isForced);
         return switch (row.kind())
@@ -188,10 +182,10 @@ public final class NativeSegmentScan extends SegmentScan
 
     private String durability()
     {
-        final String vouched = isTrailerLost() ?
+        final String vouched = marks.isTrailerLost() ?
             "the durable mark behind the last frame is destroyed, and frames may be lost with it" :
             "durable up to offset " + marks.durablePosition();
-        return (isNewest ? vouched : "a segment that is not the newest is durable whole") +
+        return (isNewest || marks.isTrailerLost() ? vouched : "a segment that is not the newest is durable whole") +
             (0 == file().unreadableLength() ? "" :
                 "; the disk could not read " + file().unreadableLength() + " bytes of the file");
     }

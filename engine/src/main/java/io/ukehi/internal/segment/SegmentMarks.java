@@ -106,7 +106,7 @@ public final class SegmentMarks
      * Whether the header needs a trailer that is not there. No crash causes that, so damage has destroyed the end of
      * the log, and nobody knows how many frames went with the trailer.
      */
-    boolean isTrailerLost()
+    public boolean isTrailerLost()
     {
         return isTrailerLost;
     }

@@ -24,6 +24,7 @@ public final class LogHarness implements AutoCloseable
     final Storage storage;
     final Durability durability;
     public int segmentLength = SEGMENT_LENGTH;
+    int maxPayloadLength = MAX_PAYLOAD_LENGTH;
     int pageLength = StorageFile.PAGE_LENGTH;
     long bootId = BOOT_ID;
     CorruptionPolicy policy = CorruptionPolicy.REFUSE_START;
@@ -60,7 +61,7 @@ public final class LogHarness implements AutoCloseable
         log = SegmentedLog.open(
             storage,
             config(durability).segmentLength(segmentLength).bootId(bootId).corruptionPolicy(policy)
-                .pageLength(pageLength).errorHandler(errors::add),
+                .maxPayloadLength(maxPayloadLength).pageLength(pageLength).errorHandler(errors::add),
             () -> nowNs);
         return this;
     }

@@ -31,6 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mark behind its batch saves a write, and tells a start as much as a mark in the header. */
@@ -209,6 +210,36 @@ class TrailersTest
         assertEquals(DoubtFile.UNBOUNDED, next.open().log.recovery().doubtfulTo());
         next.log.abandon();
         assertEquals(30, harness(disk).open().log.lastIndex());
+    }
+
+    @Test
+    void shouldNoticeALostTrailerAlthoughTheHeaderOfThePreparedSegmentIsDamagedToo()
+    {
+        killedAfter(40);
+        disk.overwrite(FIRST, ends.get(30), new byte[SEGMENT_LENGTH - ends.get(30)]);
+        final byte[] prepared = new byte[SEGMENT_LENGTH];
+        Arrays.fill(prepared, 0, PAGE, StorageFile.UNREADABLE);
+        disk.put(SegmentFiles.fileName(1), prepared);
+        final LogHarness next = harness(disk);
+        next.policy = CorruptionPolicy.TRUNCATE_TO_LAST_GOOD;
+        assertEquals(DoubtFile.UNBOUNDED, next.open().log.recovery().doubtfulTo());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "3, 2", "4, 1", "4, 2"})
+    void shouldNeedNoTrailerInAFullSegmentThatHasLostOneMark(final int batches, final int sector)
+    {
+        final LogHarness harness = harness(disk);
+        harness.maxPayloadLength = 61_000;
+        harness.open();
+        for (int i = 0; i < batches; i++)
+        {
+            batch(harness, 1, 200);
+        }
+        batch(harness, 1, 61_000);
+        harness.log.abandon();
+        disk.overwrite(FIRST, sector * SECTOR, new byte[SECTOR]);
+        assertEquals(batches + 1, harness(disk).open().log.lastIndex());
     }
 
     @Test
