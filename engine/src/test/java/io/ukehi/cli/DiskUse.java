@@ -1,10 +1,11 @@
 package io.ukehi.cli;
 
 import io.ukehi.node.NodeCounters;
+import java.util.Arrays;
 
 /**
- * What members have on their disks, beside what they may have: the log's tail, two snapshots, three segments and two
- * that were given up and are kept for the next.
+ * Compares what members have on their disks with what they may have: the log's tail, two snapshots, three segments,
+ * and the segments that they keep for reuse.
  */
 final class DiskUse
 {
@@ -17,6 +18,9 @@ final class DiskUse
     private static final int FRAME_OVERHEAD = 140;
     private static final int RECORD_OVERHEAD = 100;
     private static final long MAX_PART_LENGTH = 16 * MIB;
+
+    /** The log keeps segments of this length in all for reuse, but at least two and at most eight. */
+    private static final long SPARE_LENGTH = 128 * MIB;
 
     private final SnapshotWorkbench bench;
     private final long segmentLength;
@@ -57,7 +61,9 @@ final class DiskUse
             throw new IllegalStateException("no counters of member " + id);
         }
         final long since = last - newest[id];
-        final long bound = (TAIL + since) * (VALUE_LENGTH + FRAME_OVERHEAD) + 2 * snapshotLength + 5 * segmentLength;
+        final long segments = 3 + Math.clamp(SPARE_LENGTH / segmentLength, 2, 8);
+        final long bound =
+            (TAIL + since) * (VALUE_LENGTH + FRAME_OVERHEAD) + 2 * snapshotLength + segments * segmentLength;
         if (log + snapshots > most)
         {
             most = log + snapshots;
@@ -74,10 +80,10 @@ final class DiskUse
         newest[id] = bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX);
     }
 
-    /** Whether no member had more than it may have, in two samples in a row. */
+    /** Whether each member was checked, and none had more than it may have in two samples in a row. */
     boolean isBelow()
     {
-        return isBelow;
+        return isBelow && Arrays.stream(newest).skip(1).allMatch(index -> index >= 4 * TAIL);
     }
 
     @Override

@@ -143,6 +143,7 @@ final class SnapshotBars
         try (SnapshotWorkbench bench = new SnapshotWorkbench(directory, null))
         {
             bench.cluster.setting("ukehi.snapshot.retention", 1).setting("ukehi.segment.length", segmentMib * MIB)
+                .setting("ukehi.snapshot.entries", DiskUse.TAIL)
                 .setting("ukehi.snapshot.tail.entries", DiskUse.TAIL)
                 .setting("ukehi.snapshot.lag.entries", DiskUse.TAIL);
             bench.startAll();
@@ -151,7 +152,8 @@ final class SnapshotBars
             final DiskUse use = new DiskUse(bench, keys, segmentMib * MIB);
             final long beganNs = System.nanoTime();
             long commands = 0;
-            while ((System.nanoTime() - beganNs) / 1e9 < seconds)
+            // With fewer commands, a log that gives up nothing would stay within the bound.
+            while ((System.nanoTime() - beganNs) / 1e9 < seconds || commands < 12 * DiskUse.TAIL)
             {
                 bench.fill(5_000, keys, DiskUse.VALUE_LENGTH);
                 commands += 5_000;
