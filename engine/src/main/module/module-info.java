@@ -32,9 +32,9 @@ module io.ukehi
     exports io.ukehi.tap;
     exports io.ukehi.testkit;
 
-    opens io.ukehi.cli to info.picocli;
-    opens io.ukehi.internal.offline to info.picocli;
-    opens io.ukehi.internal.options to info.picocli;
-    opens io.ukehi.internal.store to info.picocli;
-    opens io.ukehi.internal.trial to info.picocli;
+    opens io.ukehi.internal.cli to info.picocli;
+    opens io.ukehi.internal.cli.common to info.picocli;
+    opens io.ukehi.internal.cli.kv to info.picocli;
+    opens io.ukehi.internal.cli.load to info.picocli;
+    opens io.ukehi.internal.cli.offline to info.picocli;
 }

@@ -3,6 +3,7 @@ package io.ukehi;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -21,17 +22,10 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.aeron.Aeron;
 import io.ukehi.example.Manual;
-import io.ukehi.internal.ChunksAhead;
-import io.ukehi.internal.DriverDirectory;
-import io.ukehi.internal.ErrorPrinter;
-import io.ukehi.internal.EventHistory;
-import io.ukehi.internal.EventLine;
-import io.ukehi.internal.HelperIdle;
-import io.ukehi.internal.LockedFile;
-import io.ukehi.internal.MachineLimits;
-import io.ukehi.internal.MemberDriver;
-import io.ukehi.internal.NodeThread;
-import io.ukehi.internal.SettingsFile;
+import io.ukehi.internal.events.ErrorPrinter;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,81 +48,90 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ArchitectureTest
 {
     private static final String BASE = "io.ukehi";
-    private static final String BASICS = BASE + ".internal";
+
+    /** Every package may use these. They use nothing but the JDK, Agrona and each other. */
+    private static final List<String> BASICS = List.of(
+        "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
         "tap", "push", "testkit", "bridge",
-        "internal.aeron", "internal.storage", "internal.segment", "internal.log",
+        "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica", "internal.http", "internal.offline", "internal.trial", "internal.client",
-        "internal.security", "internal.options", "internal.store", "internal.service", "internal.tcp",
-        "internal.connection");
+        "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
+        "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica", "internal.service", "internal.connection");
+        "internal.replica", "internal.service", "internal.connection", "internal.bounded");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
-        packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("cli"), packageOf("internal.client"),
-        packageOf("internal.http"), packageOf("internal.aeron"), packageOf("internal.trial"),
-        packageOf("internal.options"), packageOf("internal.store"), packageOf("internal.security"),
-        packageOf("bridge"), packageOf("internal.tcp")};
+        packageOf("node"), packageOf("client"), packageOf("tap"), packageOf("internal.cli"),
+        packageOf("internal.client"), packageOf("internal.http"), packageOf("internal.aeron"),
+        packageOf("internal.security"), packageOf("bridge"), packageOf("internal.tcp"), packageOf("internal.thread")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
         .importPackages(BASE);
 
     @ParameterizedTest(name = "{0} may use only [{1}] and [{2}]")
     @CsvSource({
-        "fencing,               '',                                                      ''",
-        "log,                   '',                                                      ''",
-        "raft,                  '',                                                      ''",
-        "statemachine,          'raft',                                                  'agrona'",
-        "internal.storage,      'log',                                                   'agrona'",
-        "internal.segment,      'log internal.storage',                                  'agrona'",
-        "internal.log,          'log internal.storage internal.segment internal.raft',   'agrona'",
-        "internal.snapshot,     'log internal.storage',                                  'agrona'",
-        "internal.raft,         'raft',                                                  'agrona'",
-        "internal.consensus,    'fencing raft internal.raft',                            'agrona'",
-        "internal.statemachine, 'raft statemachine internal.raft codecs.entry',          'agrona'",
-        "internal.connection,   'codecs.client',                                         'agrona'",
-        "internal.aeron,        'statemachine internal.security internal.connection',    'agrona aeron'",
-        "internal.transport,    'statemachine internal.aeron internal.connection internal.raft codecs', " +
-            "'agrona aeron'",
-        "internal.replica,      'fencing log raft statemachine internal.storage internal.log " +
-            "internal.snapshot internal.raft internal.consensus internal.statemachine " +
-            "internal.connection codecs.client codecs.entry', " +
+        "fencing,               '', ''",
+        "log,                   '', ''",
+        "raft,                  '', ''",
+        "statemachine,          'raft', 'agrona'",
+        "push,                  '', 'agrona'",
+        "internal.timing,       '', 'agrona'",
+        "internal.storage,      'log', 'agrona'",
+        "internal.segment,      'log internal.storage', 'agrona'",
+        "internal.log,          'log internal.storage internal.segment internal.raft internal.timing', 'agrona'",
+        "internal.snapshot,     'log internal.storage', 'agrona'",
+        "internal.backup,       'internal.snapshot', ''",
+        "internal.raft,         'raft', 'agrona'",
+        "internal.consensus,    'fencing raft internal.raft', 'agrona'",
+        "internal.statemachine, 'raft statemachine internal.raft codecs.entry', 'agrona'",
+        "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
+            "internal.raft internal.consensus internal.statemachine internal.timing codecs.client codecs.entry', " +
             "'agrona'",
+        "testkit,               'fencing log raft statemachine internal codecs', 'agrona'",
+        "internal.events,       '', 'agrona'",
+        "internal.thread,       '', 'agrona'",
+        "internal.shm,          '', 'agrona'",
+        "internal.tcp,          '', 'agrona'",
+        "internal.security,     'statemachine internal.tcp', 'agrona tls'",
+        "internal.connection,   'codecs.client', 'agrona'",
+        "internal.aeron,        'statemachine internal.security internal.connection internal.tcp internal.events " +
+            "internal.thread internal.shm', 'agrona aeron'",
+        "internal.client,       'push codecs.client internal.aeron internal.connection internal.shm', 'agrona aeron'",
+        "client,                'push raft codecs.client internal.client internal.aeron internal.thread', " +
+            "'agrona aeron'",
+        "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
+        "partition,             'client', 'agrona'",
+        "internal.transport,    'statemachine internal.aeron internal.connection internal.raft " +
+            "internal.statemachine internal.thread internal.timing codecs', 'agrona aeron'",
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
-            "internal.statemachine internal.replica internal.transport codecs.client', 'agrona'",
-        "internal.http,         'codecs.client internal.tcp',                            'httpserver prometheus'",
-        "node,                  'fencing log raft statemachine internal codecs',         'agrona aeron'",
-        "internal.options,      'client kv partition internal.http',                     'agrona picocli'",
-        "internal.store,        'client codecs.client kv push statemachine tap internal.options internal.http', " +
-            "'agrona picocli json'",
-        "internal.offline,      'fencing log internal',                                  'agrona picocli'",
-        "internal.security,     'statemachine internal.tcp',                             'agrona tls'",
-        "internal.tcp,          '',                                                      'agrona'",
-        "internal.trial,        'check client codecs.client kv log statemachine tap internal', " +
-            "'agrona histogram json management picocli'",
-        "push,                  '',                                                      'agrona'",
-        "internal.client,       'push codecs.client internal.aeron internal.connection', 'agrona aeron'",
-        "client,                'push raft codecs.client internal.client',               'agrona aeron'",
-        "tap,                   'client codecs.client internal.client push statemachine',    'agrona aeron'",
-        "testkit,               'log raft statemachine internal codecs',                 'agrona'",
-        "bridge,                'client push raft statemachine codecs.client internal',  'agrona aeron'",
-        "partition,             'client',                                                'agrona'",
-        "kv,                    'statemachine client push raft codecs.client',           'agrona'",
-        "check,                 '',                                                      'agrona'",
-        "codecs,                '',                                                      'agrona'",
+            "internal.statemachine internal.replica internal.transport internal.timing codecs.client', 'agrona'",
+        "internal.http,         'codecs.client internal.tcp internal.timing', 'httpserver prometheus'",
+        "node,                  'fencing log raft statemachine client internal codecs', 'agrona aeron'",
+        "kv,                    'statemachine client push raft codecs.client', 'agrona'",
+        "bridge,                'client push raft statemachine codecs.client internal', 'agrona aeron'",
+        "check,                 '', 'agrona'",
+        "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
+        "internal.cli.kv,       'client codecs.client kv push raft statemachine tap internal.cli.common " +
+            "internal.http', 'agrona picocli json'",
+        "internal.cli.offline,  'fencing log internal', 'agrona picocli'",
+        "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +
+            "management picocli'",
+        "internal.cli.trial,    'check client codecs.client kv log raft statemachine tap internal', 'agrona histogram'",
+        "cli,                   'internal.cli', ''",
+        "codecs,                '', 'agrona'",
     })
     void shouldUseOnlyThePackagesBelow(final String part, final String parts, final String libraries)
     {
-        final List<String> packages = new ArrayList<>(List.of("java..", BASICS, packageOf(part)));
-        Stream.of(parts.split(" ")).filter(name -> !name.isEmpty()).map(ArchitectureTest::packageOf)
-            .forEach(packages::add);
+        final List<String> packages = new ArrayList<>(List.of("java..", packageOf(part)));
+        Stream.concat(BASICS.stream(), Stream.of(parts.split(" "))).filter(name -> !name.isEmpty())
+            .map(ArchitectureTest::packageOf).forEach(packages::add);
         if (libraries.contains("agrona"))
         {
             packages.add("org.agrona..");
@@ -167,7 +170,6 @@ class ArchitectureTest
         }
         classes().that().resideInAPackage(packageOf(part))
             .should().onlyDependOnClassesThat().resideInAnyPackage(packages.toArray(String[]::new))
-            .allowEmptyShould(true)
             .check(ENGINE);
     }
 
@@ -179,7 +181,7 @@ class ArchitectureTest
     @Test
     void shouldKnowEveryPackage()
     {
-        final Stream<String> known = Stream.concat(Stream.of(BASICS), PARTS.stream().map(ArchitectureTest::packageOf));
+        final Stream<String> known = Stream.concat(BASICS.stream(), PARTS.stream()).map(ArchitectureTest::packageOf);
         classes().should().resideInAnyPackage(known.toArray(String[]::new)).check(ENGINE);
         assertTrue(ENGINE.size() > 100, "the classes were found");
     }
@@ -197,8 +199,10 @@ class ArchitectureTest
     @Test
     void shouldUseOnlyTheJdkAndAgronaWhenAClassIsForAllPackages()
     {
-        classes().that().resideInAPackage(BASICS)
-            .should().onlyDependOnClassesThat().resideInAnyPackage("java..", "org.agrona..", BASICS)
+        final String[] basics = BASICS.stream().map(ArchitectureTest::packageOf).toArray(String[]::new);
+        classes().that().resideInAnyPackage(basics)
+            .should().onlyDependOnClassesThat(
+                resideInAnyPackage(basics).or(resideInAnyPackage("java..", "org.agrona..")))
             .check(ENGINE);
     }
 
@@ -262,8 +266,8 @@ class ArchitectureTest
     void shouldRunThreadsOnlyInNodesClientsAndTheCommandLine()
     {
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
-        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(
-            ChunksAhead.class, HelperIdle.class, NodeThread.class, ErrorPrinter.class)
+        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ErrorPrinter.class)
+            .and().haveNameNotMatching(".*\\.kv\\.ChunksAhead.*")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))
@@ -272,7 +276,7 @@ class ArchitectureTest
             .orShould().dependOnClassesThat().haveNameMatching("java\\.util\\.Timer.*")
             .orShould().dependOnClassesThat().haveNameMatching("org\\.agrona\\.concurrent\\..*(Runner|IdleStrategy)")
             .check(ENGINE);
-        noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(NodeThread.class)
+        noClasses().that().resideOutsideOfPackages(THREADED)
             .should().callConstructorWhere(describe("a thread is made",
                 call -> call.getTargetOwner().isAssignableTo(Thread.class)))
             .check(ENGINE);
@@ -281,7 +285,7 @@ class ArchitectureTest
     @Test
     void shouldNeverEndTheProcessOfAnApplication()
     {
-        noClasses().that().resideOutsideOfPackage(packageOf("cli"))
+        noClasses().that().resideOutsideOfPackage(BASE + ".internal.cli")
             .should().callMethodWhere(describe("the process is ended",
                 call -> call.getTargetOwner().isAssignableTo(System.class) && "exit".equals(call.getName()) ||
                     call.getTargetOwner().isEquivalentTo(Runtime.class) && call.getName().matches("exit|halt")))
@@ -298,10 +302,9 @@ class ArchitectureTest
     void shouldReadClocksOnlyInNodesClientsAndTheCommandLine()
     {
         noClasses().that().resideOutsideOfPackages(
-            packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
+            packageOf("node"), packageOf("client"), packageOf("internal.cli"), packageOf("internal.client"),
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
-            packageOf("internal.options"), packageOf("internal.offline"), packageOf("internal.store"),
-            packageOf("internal.trial"), packageOf("bridge"), packageOf("internal.tcp"))
+            packageOf("bridge"), packageOf("internal.tcp"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()
@@ -322,17 +325,11 @@ class ArchitectureTest
     {
         // A guard is no part of a node: it lies with what it protects, and has a file of its own there.
         noClasses().that().resideOutsideOfPackages(
-            packageOf("node"), packageOf("cli"), packageOf("internal.security"), packageOf("internal.aeron"),
-            packageOf("internal.http"), packageOf("internal.offline"), packageOf("internal.options"),
-            packageOf("internal.storage"), packageOf("internal.trial"), packageOf("bridge"))
+            packageOf("node"), packageOf("internal.cli"), packageOf("internal.security"), packageOf("internal.aeron"),
+            packageOf("internal.http"), packageOf("internal.storage"), packageOf("internal.backup"),
+            packageOf("internal.shm"), packageOf("internal.os"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
-            // Shared memory of media drivers, which nodes and clients launch, and in which a client finds a member's.
-            .and().doNotHaveFullyQualifiedName(DriverDirectory.class.getName())
-            .and().doNotHaveFullyQualifiedName(LockedFile.class.getName())
-            .and().doNotHaveFullyQualifiedName(MemberDriver.class.getName())
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
-            // It only reads what the kernel says about this process.
-            .and().doNotHaveFullyQualifiedName(MachineLimits.class.getName())
             // It takes the name of a directory as a Path, and opens nothing.
             .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")
@@ -376,8 +373,9 @@ class ArchitectureTest
     void shouldReadNoPropertiesAndNoEnvironmentOutsideOfSettings()
     {
         noClasses().that().resideOutsideOfPackages(
-            BASICS, packageOf("node"), packageOf("client"), packageOf("cli"), packageOf("internal.client"),
-            packageOf("internal.aeron"), packageOf("internal.options"), packageOf("internal.trial"))
+            packageOf("internal.settings"), packageOf("internal.assertion"), packageOf("internal.timing"),
+            packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
+            packageOf("internal.client"), packageOf("internal.aeron"))
             .should().callMethodWhere(describe("the process is asked",
                 call -> call.getTargetOwner().isEquivalentTo(System.class) &&
                     call.getName().matches("getenv|getProperty|getProperties")))

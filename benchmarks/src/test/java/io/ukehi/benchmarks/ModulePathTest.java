@@ -10,7 +10,7 @@ import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.node.UkehiNode;
 import java.io.File;
 import java.io.IOException;
@@ -159,8 +159,8 @@ class ModulePathTest
     void shouldSeeTheApiAlone() throws Exception
     {
         write("module-info", MODULE);
-        write("Main", "package app; class Main { io.ukehi.internal.Invariant invariant; }");
+        write("Main", "package app; class Main { io.ukehi.internal.assertion.Invariant invariant; }");
         final String messages = compile();
-        assertTrue(messages.contains("package io.ukehi.internal is not visible"), messages);
+        assertTrue(messages.contains("package io.ukehi.internal.assertion is not visible"), messages);
     }
 }

@@ -3,7 +3,7 @@ package io.ukehi.bridge;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.aeron.cluster.client.ClusterException;
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.checksum.XxHash64;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

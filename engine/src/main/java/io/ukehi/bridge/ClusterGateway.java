@@ -2,7 +2,7 @@ package io.ukehi.bridge;
 
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.Settings;
+import io.ukehi.internal.settings.Settings;
 import org.agrona.concurrent.AgentRunner;
 
 /**

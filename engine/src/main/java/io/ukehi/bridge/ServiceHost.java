@@ -19,7 +19,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;

@@ -3,7 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.raft.ReadConsistency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

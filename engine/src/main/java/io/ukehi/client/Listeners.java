@@ -2,7 +2,7 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;

@@ -2,7 +2,7 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.StatusReplyDecoder;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.raft.MemberState;
 
 /**

@@ -1,7 +1,7 @@
 package io.ukehi.client;
 
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.raft.QueryOutcome;
 
 /**

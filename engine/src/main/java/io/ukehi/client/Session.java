@@ -5,7 +5,6 @@ import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
-import io.ukehi.internal.CompiledApart;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClientTransport;
 import io.ukehi.internal.client.CommandWindow;
@@ -13,6 +12,7 @@ import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.PushSubscriptions;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAdapter;
+import io.ukehi.internal.thread.CompiledApart;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 

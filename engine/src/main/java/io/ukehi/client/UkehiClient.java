@@ -4,7 +4,7 @@ import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;

@@ -1,6 +1,6 @@
 package io.ukehi.fencing;
 
-import io.ukehi.internal.LockedFile;
+import io.ukehi.internal.os.LockedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,6 @@
 package io.ukehi.kv;
 
-import io.ukehi.internal.ChunksAhead;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.BufferUtil;

@@ -1,6 +1,6 @@
 package io.ukehi.kv;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 
 /** Finds the references to a block that the arena moves: it is a node of one tree, or a record in up to three. */
 record KvBlocks(KvArena arena, KvTree tree, KvLocks locks, KvExpiry expiry, KvSnapshot snapshot)

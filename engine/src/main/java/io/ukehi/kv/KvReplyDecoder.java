@@ -2,7 +2,7 @@ package io.ukehi.kv;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import org.agrona.DirectBuffer;
 
 /**

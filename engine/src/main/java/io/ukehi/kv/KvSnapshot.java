@@ -1,6 +1,6 @@
 package io.ukehi.kv;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;

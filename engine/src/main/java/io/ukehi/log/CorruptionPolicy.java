@@ -1,10 +1,8 @@
 package io.ukehi.log;
 
-import io.ukehi.internal.log.DoubtFile;
-
 /**
  * What a node does about damage to durable data. No policy leaves a gap in the log. If acknowledged entries may be
- * lost, {@link DoubtFile} records that before anything is changed. {@link RecoveryCase} lists the kinds of damage.
+ * lost, the node records that before anything is changed. {@link RecoveryCase} lists the kinds of damage.
  */
 public enum CorruptionPolicy
 {

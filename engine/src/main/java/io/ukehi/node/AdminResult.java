@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.raft.AdminOutcome;
 
 /**

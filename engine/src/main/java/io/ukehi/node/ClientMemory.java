@@ -4,7 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.SharedDriver;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.StreamNeed;
 import io.ukehi.internal.http.Metrics;
 import io.ukehi.internal.replica.Replica;

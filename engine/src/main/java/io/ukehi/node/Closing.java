@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.NodeThread;
+import io.ukehi.internal.thread.NodeThread;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.LatencyHistogram;
+import io.ukehi.internal.timing.LatencyHistogram;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.settings.NodeAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 

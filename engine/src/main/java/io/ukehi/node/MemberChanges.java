@@ -2,12 +2,12 @@ package io.ukehi.node;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
-import io.ukehi.internal.NodeAddress;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.raft.Role;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.ukehi.node;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
-import io.ukehi.internal.EventHistory;
-import io.ukehi.internal.EventLine;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.replica.Replica;

@@ -2,12 +2,12 @@ package io.ukehi.node;
 
 import io.aeron.Aeron;
 import io.aeron.logbuffer.FragmentHandler;
-import io.ukehi.internal.ErrorLog;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.FileDescriptors;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.AeronPeers;

@@ -1,17 +1,17 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.CompiledApart;
-import io.ukehi.internal.ErrorLog;
-import io.ukehi.internal.LatencyHistogram;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.service.ClientService;
+import io.ukehi.internal.thread.CompiledApart;
+import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.internal.transport.AeronPeers;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.DropCounters;

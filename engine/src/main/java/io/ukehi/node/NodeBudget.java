@@ -1,18 +1,18 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.DriverDirectory;
-import io.ukehi.internal.MachineLimits;
-import io.ukehi.internal.TcpLimits;
 import io.ukehi.internal.aeron.ClientStreams;
 import io.ukehi.internal.aeron.SharedMemory;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.TermLengths;
+import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.replica.BackupStream;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.internal.statemachine.Timers;
+import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayList;

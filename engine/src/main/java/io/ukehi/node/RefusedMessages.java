@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftEvents;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.ErrorLog;
-import io.ukehi.internal.EventHistory;
-import io.ukehi.internal.EventLine;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.ReconfigurationOutcome;

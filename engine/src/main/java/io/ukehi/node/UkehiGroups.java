@@ -1,15 +1,15 @@
 package io.ukehi.node;
 
-import io.ukehi.internal.ErrorLog;
-import io.ukehi.internal.NodeThread;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.SharedDriver;
+import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.http.ServedGroups;
 import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;

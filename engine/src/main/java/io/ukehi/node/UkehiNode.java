@@ -4,7 +4,7 @@ import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.ReadConsistency;

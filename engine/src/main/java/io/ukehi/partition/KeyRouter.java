@@ -2,7 +2,7 @@ package io.ukehi.partition;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.checksum.XxHash64;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -4,7 +4,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.LogConfig;

@@ -1,7 +1,7 @@
 package io.ukehi.testkit;
 
-import io.ukehi.internal.Settings;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;

@@ -14,7 +14,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;

@@ -19,7 +19,7 @@ import io.aeron.security.SessionProxy;
 import io.ukehi.bridge.BridgedCluster.Client;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.internal.security.Authority;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.example.PagePrograms;
-import io.ukehi.internal.SettingRows;
+import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import java.io.IOException;

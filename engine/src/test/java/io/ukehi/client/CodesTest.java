@@ -6,7 +6,7 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.Codes;
+import io.ukehi.internal.client.Codes;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.QueryOutcome;

@@ -3,7 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

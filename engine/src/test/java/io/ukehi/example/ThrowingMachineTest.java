@@ -3,7 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.EventLine;
+import io.ukehi.internal.events.EventLine;
 import io.ukehi.statemachine.StateMachineException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.ukehi.example;
 
-import io.ukehi.internal.FreePorts;
-import io.ukehi.internal.Signals;
+import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.Signals;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

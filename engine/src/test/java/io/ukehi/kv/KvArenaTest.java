@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.SettingRows;
-import io.ukehi.internal.Settings;
+import io.ukehi.internal.settings.SettingRows;
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.kv.KvStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ukehi.internal.LatencyHistogram;
+import io.ukehi.internal.timing.LatencyHistogram;
 import org.junit.jupiter.api.Test;
 
 class CycleTimesTest

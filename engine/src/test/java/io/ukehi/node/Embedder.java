@@ -7,7 +7,7 @@ import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;

@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.partition.GroupClients;
 import java.io.IOException;

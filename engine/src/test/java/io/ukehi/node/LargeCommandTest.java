@@ -8,7 +8,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;

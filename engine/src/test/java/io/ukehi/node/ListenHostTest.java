@@ -8,7 +8,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.kv.KvClient;

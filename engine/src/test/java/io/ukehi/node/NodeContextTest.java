@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Settings;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.CorruptionPolicy;

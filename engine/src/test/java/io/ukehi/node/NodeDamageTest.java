@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.cli.offline.WalReader;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import java.io.IOException;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.cli.offline.QuorumRecovery;
+import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
+import io.ukehi.internal.cli.offline.WalReader;
 import io.ukehi.internal.log.IdentityFile;
-import io.ukehi.internal.offline.QuorumRecovery;
-import io.ukehi.internal.offline.RecoverQuorumCommand;
-import io.ukehi.internal.offline.WalReader;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
 import java.nio.file.Files;

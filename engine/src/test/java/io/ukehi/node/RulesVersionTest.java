@@ -3,8 +3,8 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.offline.QuorumRecovery;
-import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.cli.offline.QuorumRecovery;
+import io.ukehi.internal.cli.offline.WalReader;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
-import io.ukehi.internal.offline.RecoverQuorumCommand;
 import io.ukehi.internal.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.SettingsFile;
+import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
 import java.io.ByteArrayOutputStream;

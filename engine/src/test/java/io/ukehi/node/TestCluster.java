@@ -1,7 +1,7 @@
 package io.ukehi.node;
 
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.HelperIdle;
+import io.ukehi.internal.thread.HelperIdle;
 import io.ukehi.kv.KvClient;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;

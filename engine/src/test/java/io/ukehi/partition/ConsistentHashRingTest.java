@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.checksum.XxHash64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

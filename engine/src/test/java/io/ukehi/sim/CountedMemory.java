@@ -1,7 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.internal.aeron.ClientStreams;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.StreamNeed;
 import io.ukehi.internal.connection.TermLengths;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;

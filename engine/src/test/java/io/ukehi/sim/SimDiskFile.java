@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

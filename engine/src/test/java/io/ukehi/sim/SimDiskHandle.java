@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import java.nio.ByteBuffer;

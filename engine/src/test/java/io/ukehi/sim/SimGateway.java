@@ -5,7 +5,7 @@ import io.aeron.CommonContext;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.raft.Configuration;

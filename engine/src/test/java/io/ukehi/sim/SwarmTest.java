@@ -3,7 +3,7 @@ package io.ukehi.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumSet;

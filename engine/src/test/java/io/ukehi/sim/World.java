@@ -1,6 +1,6 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.RaftInvariants;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.raft.Role;

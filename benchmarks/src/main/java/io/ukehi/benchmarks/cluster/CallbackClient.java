@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.EchoClient;
-import io.ukehi.internal.trial.EchoListener;
+import io.ukehi.internal.cli.load.EchoClient;
+import io.ukehi.internal.cli.load.EchoListener;
 import java.nio.ByteOrder;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.LoadResult;
+import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,11 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.Stage;
-import io.ukehi.internal.trial.LoadGenerator;
-import io.ukehi.internal.trial.LoadObserver;
-import io.ukehi.internal.trial.LoadResult;
-import io.ukehi.internal.trial.MachineWatch;
-import io.ukehi.internal.trial.WarmUp;
+import io.ukehi.internal.cli.load.LoadGenerator;
+import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.cli.load.LoadResult;
+import io.ukehi.internal.cli.load.MachineWatch;
+import io.ukehi.internal.cli.load.WarmUp;
+import io.ukehi.internal.timing.Stage;
 import io.ukehi.log.Durability;
 import io.ukehi.node.LaunchException;
 import io.ukehi.node.NodeContext;

@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.EchoClient;
-import io.ukehi.internal.trial.EchoListener;
+import io.ukehi.internal.cli.load.EchoClient;
+import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.node.NodeContext;
 import java.io.File;
 import java.io.IOException;

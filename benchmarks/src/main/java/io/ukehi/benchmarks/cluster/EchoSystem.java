@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.EchoClient;
+import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.log.Durability;
 
 /**
@@ -31,7 +31,7 @@ interface EchoSystem
         return false;
     }
 
-    /** Whether it marks the {@link io.ukehi.internal.Stage}s of its commands, where its members are in this process. */
+    /** Whether it marks the stages of its commands. It can only do so if its members are in this process. */
     default boolean hasStages()
     {
         return false;

@@ -2,7 +2,7 @@ package io.ukehi.benchmarks.cluster;
 
 import static io.ukehi.benchmarks.cluster.ResultTable.median;
 
-import io.ukehi.internal.trial.EchoStateMachine;
+import io.ukehi.internal.cli.load.EchoStateMachine;
 import java.io.PrintStream;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.ForceProbe;
-import io.ukehi.internal.trial.LoadGenerator;
-import io.ukehi.internal.trial.LoadObserver;
+import io.ukehi.internal.cli.load.ForceProbe;
+import io.ukehi.internal.cli.load.LoadGenerator;
+import io.ukehi.internal.cli.load.LoadObserver;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.ukehi.internal.trial.EchoStateMachine;
+import io.ukehi.internal.cli.load.EchoStateMachine;
 import io.ukehi.node.CommandOutcome;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;

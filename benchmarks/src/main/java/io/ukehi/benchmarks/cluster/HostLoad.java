@@ -2,9 +2,9 @@ package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
-import io.ukehi.internal.options.StopSignal;
-import io.ukehi.internal.trial.EchoClient;
-import io.ukehi.internal.trial.LoadRun;
+import io.ukehi.internal.cli.common.StopSignal;
+import io.ukehi.internal.cli.load.EchoClient;
+import io.ukehi.internal.cli.load.LoadRun;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.nio.file.Path;

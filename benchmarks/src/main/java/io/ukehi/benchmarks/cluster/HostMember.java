@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.internal.options.StopSignal;
+import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.CompilerTime;
+import io.ukehi.internal.cli.load.CompilerTime;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.LoadResult;
+import io.ukehi.internal.cli.load.LoadResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

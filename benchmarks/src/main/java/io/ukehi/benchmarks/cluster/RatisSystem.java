@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.EchoClient;
+import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.trial.LoadResult;
-import io.ukehi.internal.trial.MachineFigures;
+import io.ukehi.internal.cli.load.LoadResult;
+import io.ukehi.internal.cli.load.MachineFigures;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.ukehi.internal.trial.EchoClient;
+import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.log.Durability;
 import java.io.IOException;
 import java.nio.ByteBuffer;

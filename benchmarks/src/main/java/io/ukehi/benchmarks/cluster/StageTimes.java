@@ -1,9 +1,9 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.Stage;
-import io.ukehi.internal.StageMarks;
-import io.ukehi.internal.trial.LoadGenerator;
-import io.ukehi.internal.trial.LoadObserver;
+import io.ukehi.internal.cli.load.LoadGenerator;
+import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.timing.Stage;
+import io.ukehi.internal.timing.StageMarks;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Locale;

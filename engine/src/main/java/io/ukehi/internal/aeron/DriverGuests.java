@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.status.HeartbeatTimestamp;
+import io.ukehi.internal.shm.Doorbell;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -9,7 +10,7 @@ import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Which Aeron clients other than the node's use its media driver, for example applications that reach the node by IPC.
- * Some wake the node when it sleeps ({@link io.ukehi.internal.Doorbell}). For the others, a duty cycle that runs the
+ * Some wake the node when it sleeps ({@link Doorbell}). For the others, a duty cycle that runs the
  * driver has to keep looking. Owned by that thread; times in nanoseconds.
  */
 final class DriverGuests

@@ -2,7 +2,7 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.thread.Sleeper;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -2,8 +2,8 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
-import io.ukehi.internal.MachineLimits;
-import io.ukehi.internal.TcpLimits;
+import io.ukehi.internal.os.MachineLimits;
+import io.ukehi.internal.tcp.TcpLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.aeron;
 
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checksum.Crc32c;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

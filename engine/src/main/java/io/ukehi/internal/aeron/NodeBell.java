@@ -2,8 +2,8 @@ package io.ukehi.internal.aeron;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Doorbell;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.shm.Doorbell;
+import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;

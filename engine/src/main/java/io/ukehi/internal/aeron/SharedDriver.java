@@ -1,9 +1,8 @@
 package io.ukehi.internal.aeron;
 
-import io.ukehi.internal.ErrorLog;
-import io.ukehi.internal.LinkErrors;
-import io.ukehi.internal.NodeThread;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.thread.NodeThread;
+import io.ukehi.internal.thread.Sleeper;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -2,7 +2,7 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
-import io.ukehi.internal.DriverDirectory;
+import io.ukehi.internal.shm.DriverDirectory;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 

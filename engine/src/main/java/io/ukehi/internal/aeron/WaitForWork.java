@@ -1,6 +1,6 @@
 package io.ukehi.internal.aeron;
 
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.thread.Sleeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.IdleStrategy;

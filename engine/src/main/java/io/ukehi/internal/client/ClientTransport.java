@@ -1,6 +1,6 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MessageAssembler;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;

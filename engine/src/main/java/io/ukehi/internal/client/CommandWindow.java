@@ -3,7 +3,7 @@ package io.ukehi.internal.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.client.CommandRecordEncoder;
-import io.ukehi.internal.RecordRing;
+import io.ukehi.internal.bounded.RecordRing;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -3,7 +3,7 @@ package io.ukehi.internal.client;
 import io.aeron.Publication;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.GrowingOutlet;
 import io.ukehi.internal.connection.MessageSender;
 import io.ukehi.internal.connection.Outlet;

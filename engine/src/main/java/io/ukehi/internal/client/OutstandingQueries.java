@@ -1,6 +1,6 @@
 package io.ukehi.internal.client;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import org.agrona.collections.Long2LongHashMap;
 
 /**

@@ -2,7 +2,7 @@ package io.ukehi.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Doorbell;
+import io.ukehi.internal.shm.Doorbell;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.net.StandardProtocolFamily;

@@ -2,7 +2,7 @@ package io.ukehi.internal.connection;
 
 import io.ukehi.codecs.client.HandoverEncoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;

@@ -2,6 +2,7 @@ package io.ukehi.internal.connection;
 
 import io.ukehi.codecs.client.HandoverDecoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.internal.bounded.BufferPool;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;

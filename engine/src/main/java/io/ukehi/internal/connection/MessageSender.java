@@ -1,5 +1,6 @@
 package io.ukehi.internal.connection;
 
+import io.ukehi.internal.bounded.BufferPool;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

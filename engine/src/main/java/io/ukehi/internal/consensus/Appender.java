@@ -2,8 +2,8 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.EntryType;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

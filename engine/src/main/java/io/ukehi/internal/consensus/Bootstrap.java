@@ -1,6 +1,6 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.ClusterMemory;
 import java.util.Arrays;
 import java.util.function.Predicate;

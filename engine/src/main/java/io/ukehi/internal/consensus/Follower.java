@@ -1,7 +1,7 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;

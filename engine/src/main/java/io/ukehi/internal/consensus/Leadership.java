@@ -1,8 +1,8 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.raft.Role;
 

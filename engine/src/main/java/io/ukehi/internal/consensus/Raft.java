@@ -2,7 +2,7 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FencingTokenState;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 
 /**

@@ -1,6 +1,6 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;

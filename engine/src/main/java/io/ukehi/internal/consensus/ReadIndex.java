@@ -1,6 +1,6 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.raft.Role;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.raft.Refusal;

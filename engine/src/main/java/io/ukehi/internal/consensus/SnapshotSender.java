@@ -1,7 +1,7 @@
 package io.ukehi.internal.consensus;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.RateLimit;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.bounded.RateLimit;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.SnapshotSource;
 import org.agrona.ExpandableArrayBuffer;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.http;
 
-import io.ukehi.internal.RateLimit;
+import io.ukehi.internal.bounded.RateLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.http;
 
-import io.ukehi.internal.NodeAddress;
+import io.ukehi.internal.settings.NodeAddress;
 import java.net.InetSocketAddress;
 
 /** The address in {@code ukehi.http.endpoint}. */

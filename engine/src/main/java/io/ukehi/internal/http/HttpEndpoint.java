@@ -2,7 +2,7 @@ package io.ukehi.internal.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ukehi.internal.TcpLimits;
+import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.internal.tcp.TcpPort;
 import java.io.IOException;
 import java.io.OutputStream;

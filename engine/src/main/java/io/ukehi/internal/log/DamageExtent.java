@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.NativeSegmentScan;
 import io.ukehi.internal.segment.OlderFrame;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 
 /**
  * The batches that wait to be made durable: a ring between the duty-cycle thread, which submits, and the writer, which

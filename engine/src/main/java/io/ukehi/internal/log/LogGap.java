@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.Storage;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;

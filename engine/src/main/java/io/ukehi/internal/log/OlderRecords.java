@@ -1,7 +1,7 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.OlderSegmentScan;

@@ -1,12 +1,12 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.LatencyHistogram;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentMarks;
 import io.ukehi.internal.storage.StorageFile;
+import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.log.Durability;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,9 +1,8 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.LatencyHistogram;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
@@ -14,6 +13,7 @@ import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.storage.DamagedFiles;
 import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.StorageException;
 import java.util.List;

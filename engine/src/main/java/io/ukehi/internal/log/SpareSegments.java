@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;

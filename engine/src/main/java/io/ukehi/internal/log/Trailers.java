@@ -2,7 +2,7 @@ package io.ukehi.internal.log;
 
 import static io.ukehi.internal.segment.DurableMark.TRAILER_LENGTH;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.segment.DurableMark;
 import io.ukehi.internal.storage.StorageFile;
 import java.nio.ByteBuffer;

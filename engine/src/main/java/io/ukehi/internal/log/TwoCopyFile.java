@@ -2,8 +2,8 @@ package io.ukehi.internal.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;

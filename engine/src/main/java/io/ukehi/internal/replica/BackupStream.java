@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.snapshot.SnapshotException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.ukehi.codecs.client.LogRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;

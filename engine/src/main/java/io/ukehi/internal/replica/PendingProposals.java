@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.PriorityQueue;

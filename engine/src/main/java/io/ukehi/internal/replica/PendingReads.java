@@ -2,12 +2,12 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.QueryFailure;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.QueryFailure;
 import io.ukehi.statemachine.QueryFailedException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.RateLimit;
+import io.ukehi.internal.bounded.RateLimit;
 
 /**
  * Limits what is read from files for all subscribers together, so that the member has time for its work. Duty-cycle

@@ -2,7 +2,7 @@ package io.ukehi.internal.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.snapshot.SnapshotOutput;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.DirectBuffer;

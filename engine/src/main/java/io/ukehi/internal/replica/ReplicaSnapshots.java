@@ -1,7 +1,7 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.RateLimit;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.RateLimit;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftLog;

@@ -1,8 +1,8 @@
 package io.ukehi.internal.replica;
 
-import io.ukehi.internal.Stage;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.timing.Stage;
 import io.ukehi.raft.Role;
 
 /**

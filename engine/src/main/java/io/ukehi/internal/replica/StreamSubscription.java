@@ -1,8 +1,8 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.BufferPool;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Map;

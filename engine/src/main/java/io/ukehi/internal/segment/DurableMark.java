@@ -2,7 +2,7 @@ package io.ukehi.internal.segment;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.segment;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.RecoveryCase;
 import org.agrona.DirectBuffer;

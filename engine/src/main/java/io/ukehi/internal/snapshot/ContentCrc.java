@@ -1,6 +1,6 @@
 package io.ukehi.internal.snapshot;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** CRC32C of a whole snapshot: over the CRC32C fields of its chunks, in order. One thread. */

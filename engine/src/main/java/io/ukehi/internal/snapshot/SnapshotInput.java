@@ -1,6 +1,6 @@
 package io.ukehi.internal.snapshot;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.Storage;
 import java.util.Arrays;
 import org.agrona.CloseHelper;

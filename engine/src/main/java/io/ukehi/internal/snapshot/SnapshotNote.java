@@ -2,7 +2,7 @@ package io.ukehi.internal.snapshot;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageFullException;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.snapshot;
 
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageFullException;

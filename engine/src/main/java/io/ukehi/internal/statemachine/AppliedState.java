@@ -1,6 +1,5 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.QueryFailure;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;

@@ -2,8 +2,8 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import org.agrona.concurrent.UnsafeBuffer;

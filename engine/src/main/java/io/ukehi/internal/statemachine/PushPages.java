@@ -1,6 +1,6 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import java.util.ArrayDeque;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;

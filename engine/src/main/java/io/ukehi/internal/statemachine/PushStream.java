@@ -1,6 +1,6 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.checksum.XxHash64;
 
 /** The messages to one session or of one topic, numbered 1, 2, 3, and so on. */
 final class PushStream

@@ -2,8 +2,8 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.XxHash64;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;

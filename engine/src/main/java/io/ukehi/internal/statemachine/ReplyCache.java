@@ -1,7 +1,7 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.Invariant;
-import io.ukehi.internal.RecordRing;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.RecordRing;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

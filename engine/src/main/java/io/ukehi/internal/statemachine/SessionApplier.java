@@ -6,7 +6,7 @@ import io.ukehi.codecs.entry.SessionCloseEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionKeepAliveEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.SessionEnd;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 
 /**
  * What the present leader knows of a session beyond its replicated state: the commands that it has proposed and not

@@ -2,7 +2,7 @@ package io.ukehi.internal.statemachine;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -3,8 +3,8 @@ package io.ukehi.internal.statemachine;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
-import io.ukehi.internal.CoverageMark;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.storage;
 
-import io.ukehi.internal.LockedFile;
+import io.ukehi.internal.os.LockedFile;
 import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.ukehi.internal.tcp;
 
-import io.ukehi.internal.TcpLimits;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

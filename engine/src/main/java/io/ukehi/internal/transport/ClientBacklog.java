@@ -3,7 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.CoverageMark;
+import io.ukehi.internal.assertion.CoverageMark;
 import java.util.ArrayDeque;
 import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;

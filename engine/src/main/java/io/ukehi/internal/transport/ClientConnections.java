@@ -1,10 +1,10 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.internal.Invariant;
 import io.ukehi.internal.aeron.Caller;
 import io.ukehi.internal.aeron.DropReason;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.GrowingOutlet;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.StreamNeed;

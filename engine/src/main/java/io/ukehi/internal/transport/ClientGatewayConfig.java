@@ -2,7 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.internal.aeron.Envelope;
 import io.ukehi.internal.aeron.GroupStreams;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.TermLengths;
 import org.agrona.BitUtil;
 

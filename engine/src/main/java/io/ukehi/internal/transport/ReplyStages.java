@@ -1,7 +1,7 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ReplyRecordDecoder;
-import io.ukehi.internal.Stage;
+import io.ukehi.internal.timing.Stage;
 import org.agrona.DirectBuffer;
 
 /**

@@ -14,7 +14,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

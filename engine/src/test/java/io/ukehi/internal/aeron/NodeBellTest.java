@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Doorbell;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.shm.Doorbell;
+import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.internal.ErrorLog;
+import io.ukehi.internal.events.ErrorLog;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.thread.Sleeper;
 import org.junit.jupiter.api.Test;
 
 class RepetitionsTest

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
-import io.ukehi.internal.DriverDirectory;
+import io.ukehi.internal.shm.DriverDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.internal.FreePorts;
+import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.aeron.Publication;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.MemoryOutlet;
 import io.ukehi.internal.connection.TermLengths;
 import java.lang.reflect.Proxy;

@@ -3,8 +3,8 @@ package io.ukehi.internal.client;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ukehi.internal.Doorbell;
-import io.ukehi.internal.Sleeper;
+import io.ukehi.internal.shm.Doorbell;
+import io.ukehi.internal.thread.Sleeper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,6 +3,7 @@ package io.ukehi.internal.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.internal.bounded.BufferPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

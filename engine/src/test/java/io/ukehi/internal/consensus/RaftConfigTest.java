@@ -3,7 +3,7 @@ package io.ukehi.internal.consensus;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import org.junit.jupiter.api.Test;
 
 /** Settings are checked as a whole, once, and a wrong one is named. */

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.NoThreads;
-import io.ukehi.internal.TcpLimits;
+import io.ukehi.internal.tcp.TcpLimits;
+import io.ukehi.internal.thread.NoThreads;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.checksum.Crc32c;
+import io.ukehi.internal.cli.offline.WalReader;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.WalEntry;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.offline.WalReader;
+import io.ukehi.internal.cli.offline.WalReader;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.sim.SimDisk;
 import java.io.IOException;

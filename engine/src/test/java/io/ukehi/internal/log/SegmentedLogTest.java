@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.OtherProcess;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.storage.FileStorage;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.Crc32c;
-import io.ukehi.internal.Invariant;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.SegmentFiles;

@@ -1,6 +1,6 @@
 package io.ukehi.internal.raft;
 
-import io.ukehi.internal.Crc32c;
+import io.ukehi.internal.checksum.Crc32c;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 

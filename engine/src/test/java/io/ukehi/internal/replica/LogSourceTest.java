@@ -7,7 +7,7 @@ import io.ukehi.codecs.client.LogRecordDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.connection.BufferPool;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.raft.EntryType;
 import java.util.ArrayList;
 import java.util.List;

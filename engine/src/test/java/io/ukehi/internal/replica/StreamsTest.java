@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.client.StreamReceiver;
-import io.ukehi.internal.connection.BufferPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

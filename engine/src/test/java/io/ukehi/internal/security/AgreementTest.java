@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.NoThreads;
-import io.ukehi.internal.TcpLimits;
+import io.ukehi.internal.tcp.TcpLimits;
+import io.ukehi.internal.thread.NoThreads;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.DataInputStream;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.offline.BackupFile;
+import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.sim.SimDisk;
 import java.io.ByteArrayInputStream;

@@ -1,0 +1,169 @@
+package io.ukehi.internal.backup;
+
+import io.ukehi.internal.snapshot.BackupReader;
+import io.ukehi.internal.snapshot.BackupSource;
+import io.ukehi.internal.snapshot.SnapshotException;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import java.io.FileOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The file of a backup. That of one group is what its member sends ({@link BackupSource}). That of several groups has a
+ * head, so that a missing group is noticed, and then their backups in the order of their ids:
+ * <pre>
+ *   0          4             8           12
+ *  +----------+-------------+-----------+---------+---------+-----
+ *  |  "UKBG"  | version i32 | count i32 | group 0 | group 1 | ...       little-endian; the version is 1
+ *  +----------+-------------+-----------+---------+---------+-----
+ * </pre>
+ * A file gets its name when it is complete, verified and durable.
+ */
+public final class BackupFile
+{
+    private static final int MAGIC = 0x47424B55;
+    private static final int VERSION = 1;
+    private static final int HEAD_LENGTH = 3 * Integer.BYTES;
+
+    private BackupFile()
+    {
+    }
+
+    /** Opens the backup of a group; the groups are counted from 0. */
+    @FunctionalInterface
+    public interface Source
+    {
+        InputStream open(int index) throws IOException;
+    }
+
+    /** The backup of one group within a file. */
+    public record Part(Path file, long offset, long length, SnapshotManifest manifest)
+    {
+        /** Opens the file at this backup. The stream ends with it. */
+        public InputStream open() throws IOException
+        {
+            return new Limited(Channels.newInputStream(FileChannel.open(file).position(offset)), length);
+        }
+    }
+
+    /** Stores the backups of groups, and returns their manifests. Replaces an earlier file of that name. */
+    public static List<SnapshotManifest> store(final Path file, final int count, final Source source)
+        throws IOException
+    {
+        final Path absolute = file.toAbsolutePath();
+        final Path unfinished = absolute.resolveSibling(absolute.getFileName() + ".part");
+        final List<SnapshotManifest> manifests = new ArrayList<>();
+        try
+        {
+            try (FileOutputStream out = new FileOutputStream(unfinished.toFile()))
+            {
+                out.write(count > 1 ? head(count) : new byte[0]);
+                for (int i = 0; i < count; i++)
+                {
+                    try (InputStream in = source.open(i))
+                    {
+                        final BackupReader backup = new BackupReader(in);
+                        backup.copyTo(out);
+                        manifests.add(backup.manifest());
+                    }
+                }
+                out.getFD().sync();
+            }
+            Files.move(unfinished, absolute, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+        catch (final Throwable thrown)
+        {
+            Files.deleteIfExists(unfinished);
+            throw thrown;
+        }
+        try (FileChannel directory = FileChannel.open(absolute.getParent(), StandardOpenOption.READ))
+        {
+            directory.force(true);
+        }
+        return manifests;
+    }
+
+    private static byte[] head(final int count)
+    {
+        return ByteBuffer.allocate(HEAD_LENGTH).order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(MAGIC).putInt(VERSION).putInt(count).array();
+    }
+
+    /**
+     * Reads a whole file, and so verifies it. It may be a pipe.
+     *
+     * @throws SnapshotException if it is no backup, damaged or incomplete.
+     */
+    public static List<Part> verify(final Path file) throws IOException
+    {
+        try (PushbackInputStream in = new PushbackInputStream(Files.newInputStream(file), HEAD_LENGTH))
+        {
+            final byte[] head = in.readNBytes(HEAD_LENGTH);
+            final int count = HEAD_LENGTH == head.length ? head[HEAD_LENGTH - Integer.BYTES] : 0;
+            final boolean hasGroups = count > 1 && Arrays.equals(head, head(count));
+            in.unread(hasGroups ? new byte[0] : head);
+            final List<Part> parts = new ArrayList<>();
+            long offset = hasGroups ? HEAD_LENGTH : 0;
+            while (parts.size() < (hasGroups ? count : 1))
+            {
+                final Limited part = new Limited(in, Long.MAX_VALUE);
+                final BackupReader backup = new BackupReader(part);
+                final long length = Long.MAX_VALUE - part.left + backup.manifest().contentLength();
+                part.left = backup.manifest().contentLength();
+                backup.verify();
+                if (hasGroups && backup.manifest().groupId() != parts.size())
+                {
+                    throw new SnapshotException("the backup is damaged: group " + parts.size() + " is missing");
+                }
+                parts.add(new Part(file, offset, length, backup.manifest()));
+                offset += length;
+            }
+            if (in.read() >= 0)
+            {
+                throw new SnapshotException("the backup is damaged: its end does not fit its beginning: copy the " +
+                    "file again, or use another backup");
+            }
+            return parts;
+        }
+    }
+
+    /** Ends after a number of bytes, since a {@link BackupReader} refuses anything behind its backup. */
+    private static final class Limited extends FilterInputStream
+    {
+        private long left;
+
+        Limited(final InputStream in, final long length)
+        {
+            super(in);
+            left = length;
+        }
+
+        @Override
+        public int read() throws IOException
+        {
+            final byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(final byte[] target, final int offset, final int length) throws IOException
+        {
+            final int count = 0 == left && length > 0 ? -1 : in.read(target, offset, (int)Math.min(length, left));
+            left -= Math.max(0, count);
+            return count;
+        }
+    }
+}

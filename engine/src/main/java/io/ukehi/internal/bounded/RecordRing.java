@@ -1,0 +1,210 @@
+package io.ukehi.internal.bounded;
+
+import io.ukehi.internal.assertion.Invariant;
+import org.agrona.BitUtil;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Records with consecutive sequence numbers. Each is in one piece, so it can be sent from here. The oldest are released
+ * first:
+ * <pre>
+ *   |  third  |  fourth  |  fifth  |     free     |  first  |  second  | unused |
+ *   0                              tail           oldest                 capacity
+ * </pre>
+ * Ring and slots double until they hold all records that are needed at once. From then on nothing is allocated.
+ * Sequences begin with 1. For one thread.
+ */
+public final class RecordRing
+{
+    private int[] offsets;
+    private int[] lengths;
+    private UnsafeBuffer bytes;
+    private int tail;
+    /** Where the oldest record begins, if there is one. */
+    private int oldest;
+    private long first = 1;
+    private long next = 1;
+
+    /**
+     * @param initialSlots    records that are held before the slots grow; a power of two.
+     * @param initialCapacity bytes that are held before the ring grows.
+     */
+    public RecordRing(final int initialSlots, final int initialCapacity)
+    {
+        Invariant.check(BitUtil.isPowerOfTwo(initialSlots), "slots are a power of two", initialSlots);
+        offsets = new int[initialSlots];
+        lengths = new int[initialSlots];
+        bytes = new UnsafeBuffer(new byte[initialCapacity]);
+    }
+
+    /** Forgets all records. The next record gets this sequence. */
+    public void startAt(final long sequence)
+    {
+        first = sequence;
+        next = sequence;
+    }
+
+    /** Sequence of the oldest record; {@link #next} if there is none. */
+    public long first()
+    {
+        return first;
+    }
+
+    /** Sequence that the next record gets. */
+    public long next()
+    {
+        return next;
+    }
+
+    /** Bytes that the ring holds before it grows again. */
+    public int capacity()
+    {
+        return bytes.capacity();
+    }
+
+    /** Bytes that the table of the records takes. */
+    public int slotBytes()
+    {
+        return 2 * Integer.BYTES * offsets.length;
+    }
+
+    /** Whether a record of this length fits without a larger ring. */
+    public boolean hasRoom(final int length)
+    {
+        return find(roomOf(length)) >= 0;
+    }
+
+    /**
+     * Adds the next record. The caller then writes its bytes.
+     *
+     * @return where they begin in {@link #buffer()}, a multiple of 8.
+     */
+    public int add(final int length)
+    {
+        if (next - first == offsets.length)
+        {
+            resizeSlots(Math.multiplyExact(2, offsets.length));
+        }
+        final int room = roomOf(length);
+        int at = find(room);
+        while (at < 0)
+        {
+            resize(Math.multiplyExact(2, bytes.capacity()));
+            at = find(room);
+        }
+        final int slot = slot(next);
+        offsets[slot] = at;
+        lengths[slot] = length;
+        oldest = first == next ? at : oldest;
+        tail = at + room;
+        next++;
+        return at;
+    }
+
+    /** Forgets the records below a sequence. */
+    public void releaseBelow(final long sequence)
+    {
+        if (sequence > first)
+        {
+            first = Math.min(sequence, next);
+            oldest = offsets[slot(first)];
+        }
+    }
+
+    /** Holds the records, until the next one is added. */
+    public MutableDirectBuffer buffer()
+    {
+        return bytes;
+    }
+
+    /** Where a record begins. */
+    public int offset(final long sequence)
+    {
+        return offsets[slot(sequence)];
+    }
+
+    /** Length of a record in bytes. */
+    public int length(final long sequence)
+    {
+        return lengths[slot(sequence)];
+    }
+
+    private int slot(final long sequence)
+    {
+        return (int)sequence & offsets.length - 1;
+    }
+
+    /** An empty record also takes room. Otherwise a full ring would look like an empty one. */
+    private static int roomOf(final int length)
+    {
+        return BitUtil.align(Math.max(1, length), Long.BYTES);
+    }
+
+    /** Offset at which this many bytes fit in one piece, or -1. */
+    private int find(final int room)
+    {
+        if (first == next)
+        {
+            return room <= bytes.capacity() ? 0 : -1;
+        }
+        if (tail <= oldest)
+        {
+            return room <= oldest - tail ? tail : -1;
+        }
+        if (room <= bytes.capacity() - tail)
+        {
+            return tail;
+        }
+        return room <= oldest ? 0 : -1;
+    }
+
+    /** Gives up memory if the records need much less, but keeps so many slots, a power of two, and bytes. */
+    public void trim(final int minSlots, final int minCapacity)
+    {
+        final int slots = Math.max(minSlots, BitUtil.findNextPositivePowerOfTwo((int)(next - first) + 1));
+        if (slots < offsets.length)
+        {
+            resizeSlots(slots);
+        }
+        int needed = minCapacity;
+        for (long sequence = first; sequence < next; sequence++)
+        {
+            needed += roomOf(length(sequence));
+        }
+        if (needed < capacity() - capacity() / 8)
+        {
+            resize(needed);
+        }
+    }
+
+    private void resize(final int capacity)
+    {
+        final UnsafeBuffer target = new UnsafeBuffer(new byte[capacity]);
+        int at = 0;
+        for (long sequence = first; sequence < next; sequence++)
+        {
+            final int slot = slot(sequence);
+            target.putBytes(at, bytes, offsets[slot], lengths[slot]);
+            offsets[slot] = at;
+            at += roomOf(lengths[slot]);
+        }
+        oldest = 0;
+        tail = at;
+        bytes = target;
+    }
+
+    private void resizeSlots(final int size)
+    {
+        final int[] newOffsets = new int[size];
+        final int[] newLengths = new int[size];
+        for (long sequence = first; sequence < next; sequence++)
+        {
+            final int to = (int)sequence & size - 1;
+            newOffsets[to] = offset(sequence);
+            newLengths[to] = length(sequence);
+        }
+        offsets = newOffsets;
+        lengths = newLengths;
+    }
+}

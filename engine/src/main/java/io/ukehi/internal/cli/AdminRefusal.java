@@ -1,0 +1,29 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.codecs.client.AdminCode;
+
+/** Why a member did not do what an operator asked for, and what can be done. */
+final class AdminRefusal
+{
+    private AdminRefusal()
+    {
+    }
+
+    static String explain(final AdminCode code)
+    {
+        return switch (code)
+        {
+            case NOT_LEADER -> "there is no leader now: try again, and see \"ukehi status\"";
+            case NO_SUCH_MEMBER -> "there is no such member: \"ukehi members\" lists them";
+            case BUSY -> "a transfer of leadership is under way: try again";
+            case RECOVERING -> "the member is still replaying its log: try again later";
+            case UNSUPPORTED -> "the member cannot do that, or runs an older version";
+            case IN_PROGRESS -> "another change of the members is under way: try again";
+            case WOULD_LOSE_QUORUM -> "the cluster could lose its quorum";
+            case NOT_CAUGHT_UP -> "the new voter did not catch up in time, and stays a learner: try again";
+            case STOPPED -> "the member stopped before the outcome was known: see \"ukehi members\"";
+            case INVALID -> "that cannot be";
+            default -> "refused: " + code;
+        };
+    }
+}

@@ -1,0 +1,93 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.cli.UkehiTool;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.Arguments;
+import io.ukehi.internal.cli.common.StandardOutput;
+import io.ukehi.internal.cli.kv.ScanCommand;
+import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.cli.trial.DemoLoad;
+import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import picocli.CommandLine;
+
+/**
+ * The launcher runs this once after a build and keeps what the JVM has loaded and learnt, so that later commands start
+ * faster, and nodes are sooner at full speed. It runs a cluster of three, commands that talk to it, and a load.
+ * <p>
+ * It does not use {@link UkehiTool}: with that class in the cache, every JVM would open the jars for picocli's
+ * exceptions.
+ * <p>
+ * The nodes listen on free ports. All files are in one directory, which the launcher removes.
+ */
+final class AotTraining
+{
+    private static final int SIZE = 3;
+    private static final int RATE = 10_000;
+    private static final int VALUE_LENGTH = 64;
+    private static final long LOAD_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private AotTraining()
+    {
+    }
+
+    /** The argument is an existing directory. Exit code 0 if the cluster stored a value and returned it. */
+    public static void main(final String[] args)
+    {
+        StandardOutput.install();
+        final Path directory = Path.of(Arguments.asGiven(args)[0]);
+        final int[] ports = FreePorts.draw(2 * SIZE);
+        // Properties have priority over the environment, which may name a real cluster.
+        System.setProperty(NodeContext.MEMBER_ID_PROP_NAME, "1");
+        System.setProperty(NodeContext.MEMBERS_PROP_NAME, IntStream.rangeClosed(1, SIZE)
+            .mapToObj(id -> id + "=localhost:" + ports[id - 1] + ":" + ports[SIZE + id - 1])
+            .collect(Collectors.joining(",")));
+        System.setProperty(NodeContext.DATA_DIR_PROP_NAME, directory.resolve("node-1").toString());
+        System.setProperty(NodeContext.SEGMENT_LENGTH_PROP_NAME, "4m");
+        System.setProperty(NodeContext.AERON_DIR_PROP_NAME, directory.resolve("driver-1").toString());
+        System.setProperty(ClientContext.ENDPOINTS_PROP_NAME, IntStream.rangeClosed(1, SIZE)
+            .mapToObj(id -> id + "=localhost:" + ports[SIZE + id - 1]).collect(Collectors.joining(",")));
+        System.setProperty(ClientContext.AERON_DIR_PROP_NAME, directory.resolve("client-driver").toString());
+
+        new Thread(() -> new CommandLine(new NodeCommand()).execute()).start();
+        int code = 1;
+        try
+        {
+            for (int id = 2; id <= SIZE; id++)
+            {
+                UkehiNode.launch(new NodeContext()
+                    .memberId(id)
+                    .dataDirectoryName(directory.resolve("node-" + id).toString())
+                    .aeronDirectoryName(directory.resolve("driver-" + id).toString())
+                    .httpEndpoint("localhost")
+                    .stateMachine(KvStateMachine.oneOf(SIZE)));
+            }
+            code = QuickStart.run("put", "key", "value") | QuickStart.run("get", "key") |
+                new CommandLine(new ScanCommand()).execute();
+            QuickStart.run("status");
+            load();
+        }
+        finally
+        {
+            System.exit(code);
+        }
+    }
+
+    private static void load()
+    {
+        try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true));
+            DemoLoad load = new DemoLoad(client, VALUE_LENGTH))
+        {
+            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS);
+        }
+    }
+}

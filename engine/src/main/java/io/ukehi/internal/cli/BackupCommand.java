@@ -1,0 +1,255 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.backup.BackupFile;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.node.NodeContext;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.json.JSONObject;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi backup FILE}: the cluster's state at one index, while commands go on. */
+@Command(
+    name = "backup",
+    description = "Stores the cluster's state in a file, while the cluster goes on. The file gets its name when it " +
+        "is complete and verified. A member sends it over HTTP: a follower, if one answers. Name a single member " +
+        "with -e to choose it. The file has all groups, each at an index of its own.")
+final class BackupCommand extends ClusterCommand
+{
+    /** A member that has not even begun a snapshot after this time will not take one. */
+    private static final long IDLE_LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
+    /** A member answers within 5 s, and sends a backup without pauses. */
+    private static final int READ_TIMEOUT_MS = 30_000;
+    private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    @Option(
+        names = "--token",
+        paramLabel = "TOKEN",
+        description = "The member's ukehi.http.token, or @FILE for a file with it. Default: the property " +
+            "ukehi.http.token, the variable UKEHI_HTTP_TOKEN, or the setting of this machine's member.")
+    private String token;
+
+    @Option(names = "--check", description = "Makes no backup, but verifies FILE and prints what it contains.")
+    private boolean isCheck;
+
+    @Option(
+        names = "--stale",
+        description = "Makes a backup also from members without a leader, whose state may be old.")
+    private boolean isStale;
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup. An earlier file is replaced.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        if (isCheck)
+        {
+            print(file, BackupFile.verify(file).stream().map(BackupFile.Part::manifest).toList(), output);
+            return 0;
+        }
+        final String secret = secret();
+        final List<HttpStatus.Answer> answers = ask(cluster.given().groups(1));
+        if (!HttpStatus.learnGroupCount(cluster, answers))
+        {
+            throw noAnswer();
+        }
+        final List<ClientContext> groups = cluster.contextsOfKeys();
+        print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret)), output);
+        return 0;
+    }
+
+    private InputStream open(final ClientContext group, final String secret) throws IOException
+    {
+        List<HttpStatus.Answer> members = members(group);
+        if (group.groups() > 1 && members.stream().allMatch(member -> 0 == member.status().commitIndex()))
+        {
+            // The group of a single member has no state before its first command. A session is enough.
+            UkehiClient.connect(group).close();
+            members = members(group);
+        }
+        final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
+        while (!isStale && members.stream().allMatch(member -> member.status().leaderId() <= 0))
+        {
+            if (System.nanoTime() - deadlineNs > 0)
+            {
+                throw new IllegalStateException("no member that answers over HTTP knows a leader, so its state may " +
+                    "be old. Ask another member, or add --stale");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            members = members(group);
+        }
+        final HttpStatus.Answer source = members.getFirst();
+        // Entries that another member knows to be committed must be in the backup too.
+        long index = members.stream()
+            .mapToLong(member -> Math.max(member.status().commitIndex(), member.leaderCommitIndex()))
+            .max().orElseThrow();
+        long idleSinceNs = System.nanoTime();
+        while (System.nanoTime() - idleSinceNs < IDLE_LIMIT_NS)
+        {
+            final HttpURLConnection request = ask(source, secret, index);
+            switch (request.getResponseCode())
+            {
+                case HttpURLConnection.HTTP_OK ->
+                {
+                    return new Progress(request.getInputStream(), request.getContentLengthLong());
+                }
+                case HttpURLConnection.HTTP_ACCEPTED ->
+                {
+                    final JSONObject answer = new JSONObject(textOf(request.getInputStream()));
+                    index = answer.getLong("index");
+                    idleSinceNs = answer.getBoolean("isTaken") ? System.nanoTime() : idleSinceNs;
+                }
+                default -> throw new IllegalStateException(
+                    "member " + source.status().nodeId() + " makes no backup: " + textOf(request.getErrorStream()));
+            }
+        }
+        throw new IllegalStateException("member " + source.status().nodeId() + " has no snapshot at index " + index +
+            " and takes none: its log says why, for example a full disk. Or ask another member with -e");
+    }
+
+    private String secret() throws IOException
+    {
+        final String given = null == token ? cluster.local().get(NodeContext.HTTP_TOKEN_PROP_NAME, "") : token;
+        if (given.isEmpty())
+        {
+            throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them " +
+                "(in a program also ukehi.http.endpoint), and --token or UKEHI_HTTP_TOKEN here");
+        }
+        return given.startsWith("@") ? Files.readString(Path.of(given.substring(1))).strip() : given;
+    }
+
+    /** Members that answer over HTTP, the best source of a backup first: followers, and of these the most advanced. */
+    private List<HttpStatus.Answer> members(final ClientContext group)
+    {
+        final ClusterIdentities allowed = HttpStatus.allowedClusters(group);
+        final List<HttpStatus.Answer> answers = ask(group).stream()
+            .filter(member -> null != member && group.groupId() == member.groupId())
+            .sorted(Comparator
+                .comparing((HttpStatus.Answer member) -> NodeRole.FOLLOWER != member.status().role())
+                .thenComparing(member -> NodeRole.LEADER != member.status().role())
+                .thenComparing(member -> -member.status().appliedIndex()))
+            .toList();
+        if (answers.isEmpty())
+        {
+            throw noAnswer();
+        }
+        final List<HttpStatus.Answer> members =
+            answers.stream().filter(member -> allowed.allows(member.status().identity())).toList();
+        if (members.isEmpty())
+        {
+            throw new IllegalStateException("no member that answers over HTTP belongs to cluster " + allowed + " (" +
+                ClientContext.CLUSTER_IDENTITY_PROP_NAME + "): member " + answers.getFirst().status().nodeId() +
+                " belongs to cluster " + ClusterIdentities.text(answers.getFirst().status().identity()) +
+                ". Correct the endpoints, or the setting if the cluster was restored");
+        }
+        if (1 < members.stream().map(member -> member.status().identity()).filter(id -> 0 != id).distinct()
+            .count())
+        {
+            throw new IllegalStateException("these members belong to different clusters: name one with -e");
+        }
+        return members;
+    }
+
+    private List<HttpStatus.Answer> ask(final ClientContext context)
+    {
+        // Where the endpoints are a guess, so are the ids.
+        return HttpStatus.ask(context, cluster.local(), !context.tellsEndpointCount(), cluster.timeoutNs());
+    }
+
+    private IllegalStateException noAnswer()
+    {
+        return new IllegalStateException("no member answers over HTTP at " + cluster.given().endpoints() + ". By " +
+            "default a member answers only on its own machine: run this there, or set ukehi.http.endpoint on it");
+    }
+
+    private static HttpURLConnection ask(final HttpStatus.Answer member, final String secret, final long index)
+        throws IOException
+    {
+        final URI uri = URI.create("http://" + HttpStatus.hostOf(member.address()) + ":" +
+            member.address().getPort() + member.prefix() + "/admin/backup?index=" + index);
+        // Directly, like the status before it: a proxy of the JVM is for other hosts, and must not get the token.
+        final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection(Proxy.NO_PROXY);
+        request.setRequestMethod("POST");
+        request.setRequestProperty("Authorization", "Bearer " + secret);
+        request.setConnectTimeout(READ_TIMEOUT_MS);
+        request.setReadTimeout(READ_TIMEOUT_MS);
+        return request;
+    }
+
+    /** Says on standard error how far a long transfer is. */
+    private static final class Progress extends FilterInputStream
+    {
+        private final long total;
+        private long received;
+        private long toldNs = System.nanoTime();
+
+        Progress(final InputStream in, final long total)
+        {
+            super(in);
+            this.total = total;
+        }
+
+        @Override
+        public int read(final byte[] target, final int offset, final int length) throws IOException
+        {
+            final int count = in.read(target, offset, length);
+            received += Math.max(0, count);
+            if (System.nanoTime() - toldNs >= PROGRESS_INTERVAL_NS)
+            {
+                toldNs = System.nanoTime();
+                System.err.println("ukehi: " + (received >> 20) + " of " + (total >> 20) + " MiB received");
+            }
+            return count;
+        }
+    }
+
+    private static String textOf(final InputStream in) throws IOException
+    {
+        return null == in ? "no reason given" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    /** Prints what a file contains, a line for each group. */
+    private static void print(final Path file, final List<SnapshotManifest> manifests, final Output output)
+    {
+        for (final SnapshotManifest manifest : manifests)
+        {
+            final Configuration members = Configuration.decode(manifest.members());
+            final Map<String, Object> endpoints = new TreeMap<>();
+            for (final int id : members.members())
+            {
+                endpoints.put(Integer.toString(id), members.endpoint(id));
+            }
+            final String identity = Output.hex(members.identity());
+            output.print(file + (manifests.size() > 1 ? ", group " + manifest.groupId() : "") +
+                ": the state at index " + manifest.index() + " of term " + manifest.term() + ", of cluster " +
+                identity + " with members " + members + ", " + Math.ceilDiv(manifest.contentLength(), 1024) + " KiB",
+                "file", file.toString(), "index", manifest.index(), "term", manifest.term(),
+                "clusterId", manifest.clusterId(), "groupId", manifest.groupId(), "clusterIdentity", identity,
+                "members", endpoints, "stateDigest", Output.hex(manifest.stateDigest()),
+                "bytes", manifest.contentLength());
+        }
+    }
+}

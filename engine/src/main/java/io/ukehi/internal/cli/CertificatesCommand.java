@@ -1,0 +1,90 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.security.Authority;
+import io.ukehi.internal.security.Credentials;
+import io.ukehi.statemachine.ClientIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ukehi certificates DIR NAME:ROLE...}: makes or renews the files that members and clients need. */
+@Command(
+    name = "certificates",
+    description = "Makes a certificate authority (CA) in a directory, and in it a directory for each name, with a " +
+        "key and certificates. Called again, it renews them with the same CA.")
+final class CertificatesCommand implements Callable<Integer>
+{
+    private static final int MAX_DAYS = 3650;
+    private static final Set<String> TAKEN_NAMES =
+        Set.of(Credentials.LOCAL_NAME, Credentials.CA_FILE, Authority.KEY_FILE);
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "Of the CA. Keep its ca.key secret.")
+    private Path directory;
+
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "NAME:ROLE",
+        description = "A member or client, and its role: member, admin, write or read.")
+    private List<String> holders;
+
+    @Option(names = "--days", paramLabel = "N", description = "How long the certificates are valid. Default: 365.")
+    private int days = 365;
+
+    @Mixin
+    private Output output;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, GeneralSecurityException
+    {
+        require(days >= 1 && days <= MAX_DAYS, "--days must be 1 to " + MAX_DAYS);
+        final List<ClientIdentity> identities = new ArrayList<>();
+        for (final String holder : holders)
+        {
+            final String[] parts = holder.split(":", -1);
+            require(2 == parts.length && null != Credentials.roleNamed(parts[1]),
+                "'" + holder + "' must be NAME:ROLE, with the role member, admin, write or read");
+            require(parts[0].matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}") && !TAKEN_NAMES.contains(parts[0]),
+                "'" + parts[0] + "' cannot be a name: take up to 64 letters, digits and . _ @ -, but not local");
+            require(identities.stream().noneMatch(other -> other.name().equalsIgnoreCase(parts[0])),
+                "'" + parts[0] + "' is there twice");
+            identities.add(new ClientIdentity(parts[0], Credentials.roleNamed(parts[1])));
+        }
+        final Authority authority = new Authority(directory);
+        final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        final Instant end = now.plus(days, ChronoUnit.DAYS);
+        for (final ClientIdentity identity : identities)
+        {
+            final Path target = directory.resolve(identity.name());
+            authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
+            output.print(target + ": role " + identity.role() + ", valid until " + end,
+                "directory", target.toString(), "role", identity.role().toString(), "validUntil", end.toString());
+        }
+        return 0;
+    }
+
+    private void require(final boolean holds, final String rule)
+    {
+        if (!holds)
+        {
+            throw new ParameterException(spec.commandLine(), rule);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code ukehi doctor --config FILE}: says what would keep a member from running well on this machine. */
+@Command(
+    name = "doctor",
+    description = "Checks this machine for a member: settings, addresses, ports, round trips, certificates, disk, " +
+        "shared memory, limits and clock. Run it before the member's first start, as the member's user. Exit code 1 " +
+        "if the member would not start or could not be reached.")
+final class DoctorCommand implements Callable<Integer>
+{
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "FILE",
+        description = "The member's settings. Without it, properties and environment alone.")
+    private Path config;
+
+    @Mixin
+    private Output output;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final NodeContext context = null == config ? new NodeContext() : NodeContext.load(config);
+        context.stateMachine(new KvStateMachine()).conclude();
+        final List<Finding> findings = new ArrayList<>();
+        findings.add(Finding.ok("settings", "member " + context.memberId() + " of " + context.members()));
+        Addresses.check(context, findings);
+        Exposure.check(context, findings);
+        findings.add(Disk.check(Path.of(context.dataDirectoryName()), 2L * context.segmentLength()));
+        context.describeBudget().forEach(line -> findings.add(Finding.ok("budget", line)));
+        context.budgetWarnings().forEach(warning -> findings.add(Finding.warning("budget", "the member " + warning)));
+        findings.add(Limits.sharedMemory(context));
+        findings.add(Limits.openFiles(context));
+        findings.add(Limits.clock());
+        for (final Finding finding : findings)
+        {
+            final String level = finding.level().name().toLowerCase(Locale.ROOT);
+            output.print(String.format("%-8s %s: %s", level, finding.what(), finding.detail()),
+                "level", level, "what", finding.what(), "detail", finding.detail());
+        }
+        return findings.stream().anyMatch(finding -> Finding.Level.PROBLEM == finding.level()) ? 1 : 0;
+    }
+}

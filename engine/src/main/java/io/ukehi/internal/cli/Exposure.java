@@ -1,0 +1,77 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.internal.security.Credentials;
+import io.ukehi.node.MemberAddress;
+import io.ukehi.node.NodeContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import org.agrona.Strings;
+
+/** What a member's security keeps out, for {@code ukehi doctor} and for the member's start. */
+final class Exposure
+{
+    static final String WARNING = "each machine that reaches the member's ports can read and change everything: " +
+        "set " + NodeContext.SECURITY_DIR_PROP_NAME + " (see \"ukehi help certificates\"), or use a trusted network";
+
+    private static final String WHAT = "security";
+
+    private Exposure()
+    {
+    }
+
+    /** Whether a member without security listens at another address than loopback. */
+    static boolean isOpen(final NodeContext context)
+    {
+        final InetSocketAddress own = new InetSocketAddress(context.listenAddress().host(), 0);
+        return Strings.isEmpty(context.securityDirectoryName()) &&
+            (own.isUnresolved() || !own.getAddress().isLoopbackAddress());
+    }
+
+    /** @param context concluded, which has checked that the files fit together. */
+    static void check(final NodeContext context, final List<Finding> findings) throws IOException
+    {
+        if (Strings.isEmpty(context.securityDirectoryName()))
+        {
+            findings.add(isOpen(context) ?
+                Finding.warning(WHAT, "off, so " + WARNING) : Finding.ok(WHAT, "off, on loopback"));
+            return;
+        }
+        final Path directory = Path.of(context.securityDirectoryName());
+        final Credentials credentials = Credentials.load(directory, true);
+        findings.add(credentials.isEndingSoon() ?
+            Finding.warning(WHAT, credentials + ": renew it") : Finding.ok(WHAT, credentials.toString()));
+        if (context.securityPlain())
+        {
+            findings.add(Finding.warning(WHAT,
+                NodeContext.SECURITY_PLAIN_PROP_NAME + " protects nothing: remove it when all have certificates"));
+        }
+        final Path key = directory.resolve(Credentials.KEY_FILE);
+        if (key.getFileSystem().supportedFileAttributeViews().contains("posix") &&
+            Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ))
+        {
+            findings.add(Finding.warning(WHAT, "all users can read the key: chmod o-r " + key));
+        }
+        final MemberAddress own = context.listenAddress();
+        findings.add(port(own.host(), own.peerPort()));
+        findings.add(port(own.host(), own.clientPort()));
+    }
+
+    private static Finding port(final String host, final int port)
+    {
+        final String what = "TCP port " + port;
+        try (ServerSocket socket = new ServerSocket())
+        {
+            socket.bind(new InetSocketAddress(host, port));
+            return Finding.ok(what, "free");
+        }
+        catch (final IOException ex)
+        {
+            return Finding.problem(what, ex.getMessage() + ": the member agrees on keys there");
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.MemberSnapshots;
+import io.ukehi.client.MemberStatus;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.common.LocalMember;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.http.StatusRequest;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.json.JSONObject;
+
+/**
+ * Asks the members' HTTP endpoints for their status. They have the number of the client port, unless they are set to
+ * another. That takes no media driver, whose start takes longer than everything else.
+ */
+final class HttpStatus
+{
+    private static final Pattern ENDPOINT = Pattern.compile("\\s*([0-9]{1,9})\\s*=\\s*([^|?=/]+):([0-9]{1,5})\\s*");
+    private static final int HEX = 16;
+
+    private HttpStatus()
+    {
+    }
+
+    /**
+     * A member that has answered.
+     *
+     * @param prefix     of all paths, empty unless the members have several groups.
+     * @param groupCount of the member; 1 in the answer for one of several groups.
+     * @param plain      what it says about plain datagrams; null unless it has security and takes them.
+     */
+    record Answer(
+        InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
+        long leaderCommitIndex, String plain)
+    {
+    }
+
+    /**
+     * The answers in the order of the endpoints, with null for each member that does not answer over HTTP. It may
+     * still answer clients.
+     *
+     * @param context   names the cluster and its members. With one group it asks for that, or for the first of several.
+     * @param isAnyGood whether a member with another id than its endpoint's will do.
+     */
+    static List<Answer> ask(
+        final ClientContext context, final LocalMember local, final boolean isAnyGood, final long timeoutNs)
+    {
+        final List<CompletableFuture<Answer>> answers = new ArrayList<>();
+        for (final String endpoint : context.endpoints().split(","))
+        {
+            final Matcher parts = ENDPOINT.matcher(endpoint);
+            answers.add(!parts.matches() ? CompletableFuture.completedFuture(null) : CompletableFuture.supplyAsync(() ->
+            {
+                final int id = Integer.parseInt(parts.group(1));
+                final Answer answer = ask(context, local, id, parts.group(2), parts.group(3), timeoutNs);
+                return null != answer && (isAnyGood || id == answer.status.nodeId()) ? answer : null;
+            }, task -> Thread.ofPlatform().daemon().start(task)));
+        }
+        return answers.stream().map(CompletableFuture::join).collect(Collectors.toList());
+    }
+
+    private static Answer ask(
+        final ClientContext context,
+        final LocalMember local,
+        final int id,
+        final String host,
+        final String port,
+        final long timeoutNs)
+    {
+        try
+        {
+            final InetSocketAddress address = local.httpAddress(id, host, Integer.parseInt(port));
+            final String prefix = context.groups() > 1 ? StatusRequest.prefixOf(context.groupId()) : "";
+            final Status status = new Status(new JSONObject(StatusRequest.send(
+                hostOf(address), address.getPort(), prefix + StatusRequest.PATH, timeoutNs)));
+            return context.clusterId() != status.number("clusterId") ? null : new Answer(
+                address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
+                status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain());
+        }
+        catch (final IOException | RuntimeException ignore)
+        {
+            // Another program has the port, or nobody.
+            return null;
+        }
+    }
+
+    /** As it stands in a URL. */
+    static String hostOf(final InetSocketAddress address)
+    {
+        final String host = address.getHostString();
+        return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
+    }
+
+    /**
+     * The clusters that a client with these settings may use. A command that asks over HTTP must keep to them too.
+     *
+     * @throws io.ukehi.client.ClientConfigurationException if the setting is wrong.
+     */
+    static ClusterIdentities allowedClusters(final ClientContext context)
+    {
+        final ClusterIdentities allowed = ClusterIdentities.parse(context.clusterIdentity());
+        if (null == allowed)
+        {
+            context.conclude();
+        }
+        return allowed;
+    }
+
+    /** Passes the number of groups on, if a member says it over HTTP. Returns whether one has. */
+    static boolean learnGroupCount(final ClusterOptions cluster, final List<Answer> answers)
+    {
+        final Optional<Answer> any = answers.stream().filter(Objects::nonNull).findFirst();
+        any.ifPresent(answer -> cluster.onGroupCount(answer.groupCount));
+        return any.isPresent();
+    }
+
+    /** As the endpoint prints it. */
+    static Map<String, Object> object(final MemberStatus member)
+    {
+        final MemberSnapshots snapshots = member.snapshots();
+        return Output.object(
+            "memberId", member.nodeId(), "clusterIdentity", Output.hex(member.identity()),
+            "role", member.role().name().toLowerCase(Locale.ROOT), "term", member.term(),
+            "leaderId", member.leaderId(), "firstIndex", member.firstIndex(), "lastIndex", member.lastIndex(),
+            "durableIndex", member.durableIndex(), "commitIndex", member.commitIndex(),
+            "appliedIndex", member.appliedIndex(), "electionCount", member.electionCount(),
+            "errorCount", member.errorCount(), "sessionCount", member.sessionCount(),
+            "doubtfulTo", member.doubtfulTo(), "snapshotIndex", snapshots.index(),
+            "snapshotSentPercent", snapshots.sentPercent(), "snapshotReceivedPercent", snapshots.receivedPercent(),
+            "snapshotTakenBytes", snapshots.takenBytes(), "snapshotLoadedPercent", snapshots.loadedPercent(),
+            "stateDigest", Output.hex(member.stateDigest()), "stateSize", member.stateSize(),
+            "stateLimit", member.stateLimit());
+    }
+
+    /** The endpoint's JSON. Throws a RuntimeException for anything else. */
+    private record Status(JSONObject values)
+    {
+        String plain()
+        {
+            final String sender = values.optString("plainSender", null);
+            return null == sender ? null : "takes plain datagrams: " + (sender.isEmpty() ? "none for " :
+                "the last from " + sender + ", then none for ") + number("plainSilenceSeconds") + " s";
+        }
+
+        long number(final String name)
+        {
+            return values.getLong(name);
+        }
+
+        private long hex(final String name)
+        {
+            return Long.parseUnsignedLong(values.getString(name), HEX);
+        }
+
+        MemberStatus member()
+        {
+            return new MemberStatus(
+                (int)number("memberId"), (int)number("leaderId"),
+                NodeRole.valueOf(values.getString("role").toUpperCase(Locale.ROOT)), number("term"),
+                number("firstIndex"), number("lastIndex"), number("durableIndex"), number("commitIndex"),
+                number("appliedIndex"), hex("stateDigest"), number("electionCount"), number("errorCount"),
+                number("doubtfulTo"),
+                new MemberSnapshots(
+                    number("snapshotIndex"), number("snapshotTakenBytes"), (int)number("snapshotSentPercent"),
+                    (int)number("snapshotReceivedPercent"), (int)number("snapshotLoadedPercent")),
+                (int)number("sessionCount"), hex("clusterIdentity"), values.optLong("stateSize", -1),
+                values.optLong("stateLimit", -1), 0);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.AdminAnswer;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.ClusterMember;
+import io.ukehi.client.MemberSnapshots;
+import io.ukehi.client.MemberStatus;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.offline.ReaddressCommand;
+import io.ukehi.internal.settings.NodeAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi members}: lists the members, and changes them. */
+@Command(
+    name = "members",
+    description = "Prints the members that the leader knows. The subcommands change them while the cluster " +
+        "runs, and wait until the change is committed. They show how a new voter catches up. Exit code 1 if " +
+        "the change fails, or makes no progress within the timeout.",
+    subcommands = {
+        MembersCommand.Add.class, MembersCommand.Remove.class, MembersCommand.Replace.class,
+        MembersCommand.Promote.class, ReaddressCommand.class,
+        CommandLine.HelpCommand.class})
+final class MembersCommand extends ClusterCommand
+{
+    private static final String ROW = "%6s  %-8s %12s  %-8s %s%n";
+    private static final String MEMBER =
+        "ID=HOST:PEERPORT:CLIENTPORT. The node runs already, with ukehi.joining=true.";
+
+    @Override
+    public Integer call()
+    {
+        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        {
+            final List<ClusterMember> members = client.members(cluster.timeoutNs());
+            if (output.isJson())
+            {
+                output.printObject("members", members.stream().map(MembersCommand::object).toList());
+                return 0;
+            }
+            System.out.printf(ROW, "member", "state", "durable", "contact", "endpoint");
+            for (final ClusterMember member : members)
+            {
+                System.out.printf(ROW, member.id(), member.state(),
+                    member.matchIndex() < 0 ? "?" : member.matchIndex(), member.contact(), member.endpoint());
+            }
+            return 0;
+        }
+    }
+
+    private static Map<String, Object> object(final ClusterMember member)
+    {
+        return Output.object(
+            "memberId", member.id(), "state", member.state(),
+            "durableIndex", member.matchIndex() < 0 ? null : member.matchIndex(), "contact", member.contact(),
+            "endpoint", member.endpoint());
+    }
+
+    private static int change(
+        final ClusterOptions cluster,
+        final Output output,
+        final String done,
+        final Function<UkehiClient, AdminAnswer> request)
+    {
+        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        {
+            final AdminAnswer answer = request.apply(client);
+            if (answer.isSuccess())
+            {
+                output.print(done, "done", done);
+                return 0;
+            }
+            throw new IllegalStateException(AdminRefusal.explain(answer.code()) +
+                (answer.text().isEmpty() ? "" : ": " + answer.text()));
+        }
+    }
+
+    /**
+     * Repeats the request for a new voter for as long as that gets further. The leader goes on between the requests.
+     *
+     * @param request takes a timeout in nanoseconds.
+     */
+    private static AdminAnswer catchUp(
+        final UkehiClient client, final long timeoutNs, final int id, final LongFunction<AdminAnswer> request)
+    {
+        final Progress progress = new Progress(timeoutNs);
+        while (true)
+        {
+            try
+            {
+                return request.apply(Math.min(timeoutNs, Progress.INTERVAL_NS));
+            }
+            catch (final ClientTimeoutException ex)
+            {
+                final boolean hasLeader = look(client, id, progress);
+                if (progress.hasStalled())
+                {
+                    throw !hasLeader || progress.state().isEmpty() ? ex : new IllegalStateException(progress.state() +
+                        ", and gets no further. It may still become a voter: see \"ukehi members\" and its log");
+                }
+            }
+        }
+    }
+
+    /** Finds out how far a new voter is. Returns whether a leader has answered. */
+    private static boolean look(final UkehiClient client, final int id, final Progress progress)
+    {
+        try
+        {
+            for (final ClusterMember member : client.members(Progress.INTERVAL_NS))
+            {
+                if (id == member.id() && "learner".equals(member.state()) && "heard".equals(member.contact()))
+                {
+                    // The leader sees smaller steps than a status shows, and gives up a member that makes none.
+                    progress.onAlive();
+                    progress.onState("member " + id + " " + catchingUp(client, id));
+                }
+            }
+            return true;
+        }
+        catch (final ClientTimeoutException | IllegalArgumentException ignore)
+        {
+            // The leader is gone. The next request finds its successor.
+            return false;
+        }
+    }
+
+    private static String catchingUp(final UkehiClient client, final int id)
+    {
+        final MemberStatus leader = client.status(client.leaderId(), Progress.INTERVAL_NS);
+        if (MemberSnapshots.NONE != leader.snapshots().sentPercent())
+        {
+            return "has " + leader.snapshots().sentPercent() + " % of a snapshot";
+        }
+        try
+        {
+            return "has " + client.status(id, Progress.INTERVAL_NS).lastIndex() + " of " + leader.lastIndex() +
+                " entries";
+        }
+        catch (final ClientTimeoutException ignore)
+        {
+            return "catches up, and does not answer this client";
+        }
+    }
+
+    /** 0 for a malformed member, which the leader refuses. */
+    private static int idOf(final String member)
+    {
+        return NodeAddress.parse(member, new ArrayList<>()).stream().mapToInt(NodeAddress::id).findFirst().orElse(0);
+    }
+
+    /** {@code ukehi members add MEMBER}. */
+    @Command(
+        name = "add",
+        description = "Makes a node a voter when it has caught up, or changes a member's address.")
+    static final class Add extends ClusterCommand
+    {
+        @Option(names = "--learner",
+            description = "Makes the node a learner, which gets the log but does not vote. It may be a voter now.")
+        private boolean isLearner;
+
+        @Parameters(index = "0", paramLabel = "MEMBER", description = MEMBER)
+        private String member;
+
+        @Override
+        public Integer call()
+        {
+            return change(cluster, output, member + (isLearner ? " learns" : " votes"), this::add);
+        }
+
+        private AdminAnswer add(final UkehiClient client)
+        {
+            final AdminAnswer answer = isLearner ? client.addLearner(member, cluster.timeoutNs()) :
+                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.addMember(member, ns));
+            if (answer.isSuccess())
+            {
+                System.err.println("A member whose settings name only itself, without ukehi.joining, could begin a " +
+                    "second cluster on an empty disk. Write into its settings: ukehi.members=" + list(client));
+            }
+            return answer;
+        }
+
+        private String list(final UkehiClient client)
+        {
+            try
+            {
+                return client.members(cluster.timeoutNs()).stream().map(known -> known.id() + "=" + known.endpoint())
+                    .collect(Collectors.joining(","));
+            }
+            catch (final UkehiClientException ex)
+            {
+                // The change is committed, so the command must not fail.
+                return "(all that \"ukehi members\" prints)";
+            }
+        }
+    }
+
+    /** {@code ukehi members remove ID}. */
+    @Command(
+        name = "remove",
+        description = "Removes a member, which may be the leader. You can then stop its node.")
+    static final class Remove extends ClusterCommand
+    {
+        @Parameters(index = "0", paramLabel = "ID")
+        private int id;
+
+        @Override
+        public Integer call()
+        {
+            return change(cluster, output, "member " + id + " is removed",
+                client -> client.removeMember(id, cluster.timeoutNs()));
+        }
+    }
+
+    /** {@code ukehi members replace ID MEMBER}. */
+    @Command(
+        name = "replace",
+        description = "Replaces a member by a node, in one change, when the node has caught up.")
+    static final class Replace extends ClusterCommand
+    {
+        @Parameters(index = "0", paramLabel = "ID", description = "Member to be replaced.")
+        private int id;
+
+        @Parameters(index = "1", paramLabel = "MEMBER", description = MEMBER)
+        private String member;
+
+        @Override
+        public Integer call()
+        {
+            return change(cluster, output, member + " has replaced member " + id, client ->
+                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.replaceMember(id, member, ns)));
+        }
+    }
+
+    /** {@code ukehi members promote ID}. */
+    @Command(
+        name = "promote",
+        description = "Makes a learner a voter when it has caught up.")
+    static final class Promote extends ClusterCommand
+    {
+        @Parameters(index = "0", paramLabel = "ID")
+        private int id;
+
+        @Override
+        public Integer call()
+        {
+            return change(cluster, output, "member " + id + " votes",
+                client -> catchUp(client, cluster.timeoutNs(), id, ns -> client.promote(id, ns)));
+        }
+    }
+}

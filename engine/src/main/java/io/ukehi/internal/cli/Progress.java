@@ -1,0 +1,69 @@
+package io.ukehi.internal.cli;
+
+import java.io.PrintStream;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Shows how far a long operation is, and notices when it gets no further. It prints a line every two seconds at most,
+ * so a quick operation prints none.
+ */
+final class Progress
+{
+    static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final long patienceNs;
+    private final NanoClock clock;
+    private final PrintStream out;
+    private String state = "";
+    private long changedNs;
+    private long printedNs;
+
+    /** Prints to standard error. The operation may stand still for so many nanoseconds. */
+    Progress(final long patienceNs)
+    {
+        this(patienceNs, SystemNanoClock.INSTANCE, System.err);
+    }
+
+    Progress(final long patienceNs, final NanoClock clock, final PrintStream out)
+    {
+        this.patienceNs = patienceNs;
+        this.clock = clock;
+        this.out = out;
+        changedNs = clock.nanoTime();
+        printedNs = changedNs;
+    }
+
+    /** Any other state than the last one is progress. An empty one is unknown. */
+    void onState(final String newState)
+    {
+        if (!newState.isEmpty() && !newState.equals(state))
+        {
+            state = newState;
+            changedNs = clock.nanoTime();
+            if (changedNs - printedNs >= INTERVAL_NS)
+            {
+                printedNs = changedNs;
+                out.println(state);
+            }
+        }
+    }
+
+    /** The operation goes on, in steps too small for its state to show. */
+    void onAlive()
+    {
+        changedNs = clock.nanoTime();
+    }
+
+    /** The last known state; empty if there is none. */
+    String state()
+    {
+        return state;
+    }
+
+    boolean hasStalled()
+    {
+        return clock.nanoTime() - changedNs >= patienceNs;
+    }
+}

@@ -1,0 +1,144 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.MemberSnapshots;
+import io.ukehi.client.MemberStatus;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.internal.cli.common.Output;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+/** {@code ukehi status}: asks each member for its status, whether it leads or not. */
+@Command(
+    name = "status",
+    description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
+        "leader, a member does not answer, or members belong to different clusters, or to another one than " +
+        "ukehi.client.cluster.identity names.")
+final class StatusCommand extends ClusterCommand
+{
+    private static final double MIB = 1 << 20;
+    /** From this part of its limit on, a store is nearly full. */
+    private static final int NEARLY_FULL_PERCENT = 90;
+    private static final String ROW = "%6s  %-13s %8s %10s %10s %10s %10s %10s  %-16s %9s %6s %7s%n";
+
+    @Override
+    public Integer call()
+    {
+        try (StatusSource source = new StatusSource(cluster))
+        {
+            final List<StatusSource.Group> groups = source.read();
+            groups.forEach(group -> print(group, groups.size() > 1, output));
+            return groups.stream().noneMatch(StatusSource.Group::isForeign) &&
+                groups.stream().map(StatusSource.Group::status).allMatch(
+                status -> status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2) ? 0 : 1;
+        }
+    }
+
+    static void print(final StatusSource.Group group, final boolean isOneOfSeveral, final Output output)
+    {
+        final ClusterStatus status = group.status();
+        if (output.isJson())
+        {
+            final List<Object> pairs = new ArrayList<>(isOneOfSeveral ? List.of("groupId", group.id()) : List.of());
+            pairs.addAll(List.of(
+                "leaderId", status.leaderId(), "members", status.members().stream().map(HttpStatus::object).toList(),
+                "silent", status.silent()));
+            output.printObject(pairs.toArray());
+        }
+        else
+        {
+            System.out.print(isOneOfSeveral ? "group " + group.id() + "\n" : "");
+            print(status);
+        }
+        final PrintStream remarks = output.isJson() ? System.err : System.out;
+        group.notes().forEach(remarks::println);
+        if (group.isForeign())
+        {
+            remarks.println(ClientContext.CLUSTER_IDENTITY_PROP_NAME + " names another cluster, " + group.allowed() +
+                ". Correct the endpoints, or the setting if the cluster was restored.");
+        }
+    }
+
+    static void print(final ClusterStatus status)
+    {
+        System.out.printf(ROW, "member", "role", "term", "last", "durable", "commit", "applied", "snapshot",
+            "state digest",
+            "elections", "errors", "clients");
+        for (final MemberStatus member : status.members())
+        {
+            System.out.printf(ROW, member.nodeId(), member.role().name().toLowerCase(Locale.ROOT), member.term(),
+                member.lastIndex(), member.durableIndex(), member.commitIndex(), member.appliedIndex(),
+                member.snapshots().index(),
+                String.format("%016x", member.stateDigest()), member.electionCount(), member.errorCount(),
+                member.sessionCount());
+        }
+        printClusters(status.clusters());
+        status.members().stream().filter(member -> member.stateSize() >= 0)
+            .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
+        for (final MemberStatus member : status.members())
+        {
+            if (0 != member.doubtfulTo())
+            {
+                System.out.printf("%6d  may have lost acknowledged entries %s: it does not vote or count in a " +
+                    "majority until it has caught up with a leader%n", member.nodeId(),
+                    MemberStatus.UNBOUNDED == member.doubtfulTo() ? "without a bound" : "up to " + member.doubtfulTo());
+            }
+        }
+        if ((status.leaderId() <= 0 || !status.silent().isEmpty()) &&
+            status.members().stream().anyMatch(member -> 0 != member.doubtfulTo()))
+        {
+            System.out.println("Start all members: another one may have those entries. If the members without " +
+                "doubt cannot become a majority, see \"ukehi recover-quorum --help\".");
+        }
+        status.members().forEach(StatusCommand::printSnapshots);
+        for (final int silent : status.silent())
+        {
+            System.out.printf("%6d  does not answer%n", silent);
+        }
+    }
+
+    private static void printClusters(final SortedMap<Long, List<Integer>> clusters)
+    {
+        clusters.forEach((identity, members) -> System.out.printf("cluster %016x%s%n", identity,
+            1 == clusters.size() ? "" : ": member " + members.stream().map(String::valueOf).collect(
+            Collectors.joining(", "))));
+        if (clusters.size() > 1)
+        {
+            System.out.println("These members belong to different clusters: data directories were swapped, or a " +
+                "second cluster has begun on the same addresses.");
+        }
+    }
+
+    private static void printStore(final MemberStatus member)
+    {
+        final long percent = (long)(100.0 * member.stateSize() / Math.max(1, member.stateLimit()));
+        System.out.println(String.format(Locale.ROOT, "store %.1f MiB", member.stateSize() / MIB) +
+            (member.stateLimit() < 0 ? "" : " of " + Math.round(member.stateLimit() / MIB) + " MiB (" + percent +
+            " %)" + (percent < NEARLY_FULL_PERCENT ? "" :
+            ": it refuses writes when it is full. Delete keys, or give all members more memory")));
+    }
+
+    private static void printSnapshots(final MemberStatus member)
+    {
+        final MemberSnapshots snapshots = member.snapshots();
+        printTask(member, "loads a snapshot, %d %% done", snapshots.loadedPercent());
+        printTask(member, "takes a snapshot, %d KiB written", Math.floorDiv(snapshots.takenBytes(), 1024));
+        printTask(member, "sends a snapshot, %d %% done", snapshots.sentPercent());
+        printTask(member, "receives a snapshot, %d %% done", snapshots.receivedPercent());
+    }
+
+    private static void printTask(final MemberStatus member, final String task, final long progress)
+    {
+        if (MemberSnapshots.NONE != progress)
+        {
+            System.out.printf("%6d  " + task + "%n", member.nodeId(), progress);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.MemberStatus;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.client.ClusterIdentities;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/** Asks all members for their status: over HTTP if all answer there, because a client takes longer to open. */
+final class StatusSource implements AutoCloseable
+{
+    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** An endpoint that does not answer soon is not there, or behind a firewall. */
+    private static final long HTTP_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final ClusterOptions cluster;
+    private final long timeoutNs;
+    private final List<ClientContext> contexts;
+    private final UkehiClient[] clients;
+    /** What members have said to the question for their groups. It serves the first read if there is one group. */
+    private List<HttpStatus.Answer> firstAnswers;
+    /** Whether no member has answered that question, so that the first read need not wait again. */
+    private boolean isSilent;
+
+    /**
+     * The status of a group.
+     *
+     * @param notes   lines with what members say only over HTTP.
+     * @param allowed the clusters that the settings name.
+     */
+    record Group(int id, ClusterStatus status, List<String> notes, ClusterIdentities allowed)
+    {
+        /** Whether a member belongs to another cluster than the settings name. */
+        boolean isForeign()
+        {
+            return status.members().stream()
+                .anyMatch(member -> 0 != member.identity() && !allowed.allows(member.identity()));
+        }
+    }
+
+    StatusSource(final ClusterOptions cluster)
+    {
+        this.cluster = cluster;
+        timeoutNs = Math.min(cluster.timeoutNs(), MAX_WAIT_NS);
+        firstAnswers = ask(cluster.given().groups(1));
+        if (!HttpStatus.learnGroupCount(cluster, firstAnswers))
+        {
+            try
+            {
+                cluster.learnGroupCount(timeoutNs).close();
+            }
+            catch (final ClientTimeoutException ignore)
+            {
+                isSilent = true;
+                cluster.onGroupCount(0);
+            }
+        }
+        contexts = cluster.contextsOfKeys();
+        clients = new UkehiClient[contexts.size()];
+    }
+
+    private List<HttpStatus.Answer> ask(final ClientContext context)
+    {
+        return HttpStatus.ask(context, cluster.local(), false, Math.min(timeoutNs, HTTP_WAIT_NS));
+    }
+
+    /** Asks all groups at the same time, because a silent member costs each the whole wait. */
+    List<Group> read()
+    {
+        try
+        {
+            return IntStream.range(0, clients.length)
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> read(i), task -> new Thread(task).start()))
+                .toList().stream().map(CompletableFuture::join).toList();
+        }
+        catch (final CompletionException ex)
+        {
+            throw ex.getCause() instanceof final RuntimeException cause ? cause : ex;
+        }
+        finally
+        {
+            firstAnswers = null;
+            isSilent = false;
+        }
+    }
+
+    private Group read(final int index)
+    {
+        final ClientContext context = contexts.get(index);
+        final ClusterIdentities allowed = HttpStatus.allowedClusters(context);
+        final List<HttpStatus.Answer> asked =
+            null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
+        final List<HttpStatus.Answer> answers =
+            asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
+        final List<String> notes = answers.stream().flatMap(answer -> Stream.of(
+            answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain())
+            .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note))).toList();
+        if (answers.size() == asked.size())
+        {
+            final List<MemberStatus> members = answers.stream().map(HttpStatus.Answer::status).toList();
+            return new Group(context.groupId(), new ClusterStatus(members, List.of()), notes, allowed);
+        }
+        clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
+        return new Group(context.groupId(), clients[index].clusterStatus(isSilent ? 0 : timeoutNs), notes, allowed);
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(clients);
+    }
+}

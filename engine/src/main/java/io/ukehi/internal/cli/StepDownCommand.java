@@ -1,0 +1,30 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import picocli.CommandLine.Command;
+
+/** {@code ukehi stepdown}: makes the leader give up leadership. */
+@Command(
+    name = "stepdown",
+    description = "Makes the leader give up leadership, and waits until there is a leader again.")
+final class StepDownCommand extends ClusterCommand
+{
+    @Override
+    public Integer call()
+    {
+        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        {
+            final int before = client.leaderId();
+            final AdminCode code = client.stepDown(cluster.timeoutNs());
+            if (AdminCode.STARTED != code)
+            {
+                throw new IllegalStateException(AdminRefusal.explain(code));
+            }
+            output.print("member " + before + " has stepped down; member " + client.leaderId() + " leads in term " +
+                client.term(), "leaderId", client.leaderId(), "term", client.term(), "formerLeaderId", before);
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.ukehi.internal.cli.common;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.settings.Settings;
+import io.ukehi.kv.KvClient;
+import io.ukehi.partition.GroupClients;
+import io.ukehi.partition.KeyRouter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntBiFunction;
+import java.util.stream.IntStream;
+import org.agrona.Strings;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Option;
+
+/** How commands that talk to a cluster find it, and the group of a key. The cluster says how many groups it has. */
+public final class ClusterOptions
+{
+    /** Exit code for "no answer" where 1 would be an answer, such as "no such value" or "not stored". */
+    public static final int EXIT_UNKNOWN = 4;
+
+    /** Of {@code ukehi dev}. */
+    public static final String DEV_ENDPOINTS = "1=localhost:9101,2=localhost:9102,3=localhost:9103";
+
+    private static final long TURN_NS = TimeUnit.SECONDS.toNanos(1);
+
+    @Option(
+        names = {"-e", "--endpoints"},
+        paramLabel = "LIST",
+        description = "Where members take clients: ID=HOST:PORT,... Default: the property ukehi.client.endpoints, " +
+            "the variable UKEHI_CLIENT_ENDPOINTS, the settings of this machine's member, or the cluster of " +
+            "\"ukehi dev\".")
+    String endpoints;
+
+    @Option(names = "--cluster-id", paramLabel = "N", description = "The members' ukehi.cluster.id. Default: 1.")
+    private Long clusterId;
+
+    @Option(
+        names = "--groups",
+        paramLabel = "N",
+        description = "Groups in each member. Needed only for members of a version that does not tell it.")
+    private Integer groups;
+
+    @Option(
+        names = "--group",
+        paramLabel = "ID",
+        description = "The group to ask, if there are several. Default: the group of the key, or all groups.")
+    private Integer groupId;
+
+    @Option(
+        names = "--timeout",
+        paramLabel = "SECONDS",
+        converter = SecondsConverter.class,
+        description = "How long to wait. Default: ${DEFAULT-VALUE}.")
+    private int timeoutSeconds = 5;
+
+    private LocalMember local;
+    /** 0 until it is known. */
+    private int groupCount;
+    private KeyRouter<Integer> router;
+
+    /** Sets what {@code --cluster-id} would. */
+    public void clusterId(final long id)
+    {
+        clusterId = id;
+    }
+
+    public long timeoutNs()
+    {
+        return TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    }
+
+    /** The settings of the member on this machine, if there is one. */
+    public LocalMember local()
+    {
+        local = null == local ? LocalMember.find() : local;
+        return local;
+    }
+
+    /** Of the chosen group. With several groups there must be one. */
+    public ClientContext context()
+    {
+        final List<ClientContext> contexts = contexts();
+        if (contexts.size() > 1)
+        {
+            throw new IllegalStateException("each member has " + groupCount + " groups: choose one with " +
+                "--group, from 0 to " + (groupCount - 1));
+        }
+        return contexts.getFirst();
+    }
+
+    /** Of the group in which keys are. A command is about keys of one group. */
+    public ClientContext contextOf(final Iterable<byte[]> keys)
+    {
+        final List<ClientContext> contexts = contextsOfKeys();
+        return contexts.get(indexOf(keys));
+    }
+
+    /** Of all groups, or of the one that the option or the client's setting chooses. */
+    public List<ClientContext> contexts()
+    {
+        final List<ClientContext> all = contextsOfKeys();
+        final String name = ClientContext.GROUP_ID_PROP_NAME;
+        final boolean isSet = !Strings.isEmpty(System.getProperty(name, System.getenv(Settings.environmentName(name))));
+        return isSet ? List.of(given().groups(groupCount)) : all;
+    }
+
+    /** Of the groups in which keys may be. Only the option puts a key elsewhere than the ring does. */
+    public List<ClientContext> contextsOfKeys()
+    {
+        if (0 == groupCount)
+        {
+            learnGroupCount(timeoutNs()).close();
+        }
+        return 1 == groupCount || null != groupId ? List.of(given().groups(groupCount)) :
+            IntStream.range(0, groupCount).mapToObj(this::ofGroup).toList();
+    }
+
+    /** The place of a key's group in {@link #contextsOfKeys()}, which must have been called. */
+    public int indexOf(final byte[] key)
+    {
+        if (1 == groupCount || null != groupId)
+        {
+            return 0;
+        }
+        router = null == router ? new KeyRouter<>(GroupClients.ring(groupCount), GroupClients::groupOf) : router;
+        return router.route(new UnsafeBuffer(key), 0, key.length);
+    }
+
+    private int indexOf(final Iterable<byte[]> keys)
+    {
+        final int first = indexOf(keys.iterator().next());
+        for (final byte[] key : keys)
+        {
+            if (indexOf(key) != first)
+            {
+                throw new IllegalStateException("these keys are in different groups, " + first + " and " +
+                    indexOf(key) + ": a command is about keys of one group");
+            }
+        }
+        return first;
+    }
+
+    /** Does one thing with the store of the group in which keys are. A session begins with the first command. */
+    public int withStore(final Iterable<byte[]> keys, final ToIntBiFunction<UkehiClient, KvClient> action)
+    {
+        // Most clusters have one group, and a second client would take as long to open as the first.
+        try (UkehiClient first = learnGroupCount(timeoutNs()))
+        {
+            if (1 == groupCount || null == groupId && 0 == indexOf(keys))
+            {
+                return action.applyAsInt(first, new KvClient(first));
+            }
+        }
+        try (UkehiClient client = UkehiClient.openForQueries(contextOf(keys)))
+        {
+            return action.applyAsInt(client, new KvClient(client));
+        }
+    }
+
+    /**
+     * Asks any member for the number of groups.
+     *
+     * @return the client that has asked, to be closed. It is that of the only group, or of group 0 if none is chosen.
+     * @throws ClientTimeoutException if no member answers.
+     */
+    public UkehiClient learnGroupCount(final long timeoutNs)
+    {
+        // "--group 2" alone may mean one of several groups, or the only group with that id. Only one of them answers.
+        final boolean isAmbiguous = null == groups && 1 == given().groups() && 0 != given().groupId();
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        for (int turn = 0; ; turn++)
+        {
+            final boolean isFirstGroup = isAmbiguous ? 0 == turn % 2 : null == groupId && given().groups() > 1;
+            final UkehiClient client = UkehiClient.openForQueries(isFirstGroup ? given().groupId(0) : given());
+            try
+            {
+                final int told = client.groupCount(isAmbiguous ? Math.min(TURN_NS, timeoutNs / 2) : timeoutNs);
+                onGroupCount(told);
+                // During an upgrade, the member that answers first must not decide in which group a key is.
+                if (0 == told && 1 == groupCount && null == groups && null == groupId && !isAmbiguous &&
+                    GroupClients.hasSeveralGroups(given()))
+                {
+                    throw new IllegalStateException("the members have several groups, and one is of a version that " +
+                        "does not tell how many: add --groups");
+                }
+                if (isAmbiguous && isFirstGroup && 1 == groupCount)
+                {
+                    throw new IllegalStateException("there is no group " + given().groupId() + ": the members " +
+                        "have only group 0, or do not tell their number of groups and need --groups");
+                }
+                return client;
+            }
+            catch (final RuntimeException ex)
+            {
+                client.close();
+                if (!(isAmbiguous && ex instanceof ClientTimeoutException) || System.nanoTime() - deadlineNs >= 0)
+                {
+                    throw ex;
+                }
+            }
+        }
+    }
+
+    /**
+     * Checks the options against the number of groups.
+     *
+     * @param told by a member; 0 if none says it.
+     */
+    public void onGroupCount(final int told)
+    {
+        final ClientContext given = given();
+        if (0 != told && told != given.groups() && (null != groups || given.groups() > 1))
+        {
+            throw new IllegalStateException("each member has " + told + (1 == told ? " group" : " groups") +
+                " and not " + given.groups() + ": leave out --groups and " + ClientContext.GROUPS_PROP_NAME);
+        }
+        groupCount = 0 == told ? given.groups() : told;
+        if (null != groupId && groupId >= told && told > 1)
+        {
+            throw new IllegalStateException("there is no group " + groupId + ": each member has " + told);
+        }
+    }
+
+    private ClientContext ofGroup(final int id)
+    {
+        final ClientContext context = given().groups(groupCount).groupId(id);
+        // Two media drivers cannot share a directory.
+        return Strings.isEmpty(context.aeronDirectoryName()) ? context :
+            context.aeronDirectoryName(Path.of(context.aeronDirectoryName()) + "-group-" + id);
+    }
+
+    /** The settings as the user has given them, without what the cluster says. */
+    public ClientContext given()
+    {
+        final ClientContext context = new ClientContext()
+            .embeddedDriver(true)
+            .connectTimeoutNs(timeoutNs())
+            .messageTimeoutNs(timeoutNs());
+        if (null != endpoints)
+        {
+            context.endpoints(endpoints);
+        }
+        else if (context.endpoints().isEmpty() && !local().applyTo(context))
+        {
+            // The default addresses may belong to a single node, which is a cluster too.
+            context.endpoints(DEV_ENDPOINTS).tellsEndpointCount(false);
+        }
+        if (null != clusterId)
+        {
+            context.clusterId(clusterId);
+        }
+        if (null != groups)
+        {
+            context.groups(groups);
+        }
+        if (null != groupId)
+        {
+            context.groupId(groupId);
+        }
+        return context;
+    }
+}

@@ -1,0 +1,151 @@
+package io.ukehi.internal.cli.common;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.settings.SettingList;
+import io.ukehi.internal.settings.Settings;
+import io.ukehi.internal.settings.SettingsFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.agrona.Strings;
+
+/**
+ * The settings of the member on this machine, so that commands find its cluster without options. They come from where
+ * the package's service takes them, in the same order: properties, the environment, {@code /etc/default/ukehi}, and
+ * the file of settings.
+ */
+public final class LocalMember
+{
+    /** Names a file of settings other than the package's. */
+    private static final String CONFIG_PROP_NAME = "ukehi.config";
+    private static final Path CONFIG = Path.of("/etc/ukehi/node.properties");
+    private static final Path VARIABLES = Path.of("/etc/default/ukehi");
+
+    /** By the names of their variables. */
+    private final Map<String, String> values = new HashMap<>();
+    private final List<NodeAddress> members;
+
+    LocalMember(final Map<String, String> environment, final List<Path> files) throws IOException
+    {
+        for (final Path file : files)
+        {
+            SettingsFile.read(file).properties().forEach(
+                (name, value) -> values.put(Settings.environmentName(name.toString()), value.toString()));
+        }
+        values.putAll(environment);
+        members = NodeAddress.parse(get("ukehi.members", ""), new ArrayList<>());
+    }
+
+    static LocalMember find()
+    {
+        final String named = System.getProperty(
+            CONFIG_PROP_NAME, System.getenv(Settings.environmentName(CONFIG_PROP_NAME)));
+        try
+        {
+            if (!Strings.isEmpty(named))
+            {
+                return new LocalMember(System.getenv(), List.of(Path.of(named)));
+            }
+            final Map<String, String> environment = variables(VARIABLES);
+            environment.putAll(System.getenv());
+            return new LocalMember(environment, Files.isReadable(CONFIG) ? List.of(CONFIG) : List.of());
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException("cannot read the settings of this machine's member: " + ex, ex);
+        }
+    }
+
+    /** What systemd takes from a file of variables, whose values may stand in quotes. Empty if it cannot be read. */
+    static Map<String, String> variables(final Path file) throws IOException
+    {
+        final Map<String, String> variables = new HashMap<>();
+        if (Files.isReadable(file))
+        {
+            SettingsFile.read(file).properties().forEach((name, value) -> variables.put(
+                Settings.environmentName(name.toString()), value.toString().replaceFirst("^([\"'])(.*)\\1$", "$2")));
+        }
+        return variables;
+    }
+
+    /** The value of a member's setting. */
+    public String get(final String property, final String fallback)
+    {
+        return System.getProperty(property, values.getOrDefault(Settings.environmentName(property), fallback)).strip();
+    }
+
+    private long number(final String property, final long fallback)
+    {
+        final String text = get(property, "");
+        try
+        {
+            return text.isEmpty() ? fallback : SettingList.parseNumber(text);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalStateException(
+                "this machine's member has " + property + " = '" + text + "': must be a whole number", ex);
+        }
+    }
+
+    /** Lets a client use this member's cluster. Returns false if there is no member here. */
+    boolean applyTo(final ClientContext context)
+    {
+        // The package installs a sample, whose hosts do not exist.
+        if (members.stream().allMatch(member -> new InetSocketAddress(member.host(), 0).isUnresolved()))
+        {
+            return false;
+        }
+        context.endpoints(members.stream().map(member -> member.id() + "=" + member.clientEndpoint())
+            .collect(Collectors.joining(",")));
+        if (ClientContext.CLUSTER_ID_DEFAULT == context.clusterId())
+        {
+            context.clusterId(number("ukehi.cluster.id", 1));
+        }
+        if (ClientContext.GROUP_ID_DEFAULT == context.groupId())
+        {
+            context.groupId((int)number("ukehi.group.id", 0));
+        }
+        // While security is switched, some members may be without it, and all take plain clients.
+        final String security = get("ukehi.security.dir", "");
+        if (null == context.securityDirectoryName() && !security.isEmpty() &&
+            !Boolean.parseBoolean(get("ukehi.security.plain", "false")))
+        {
+            context.securityDirectoryName(security);
+        }
+        return true;
+    }
+
+    /** Where a member answers HTTP: at its client port, unless it is this machine's member, whose settings say it. */
+    public InetSocketAddress httpAddress(final int memberId, final String host, final int clientPort)
+    {
+        final boolean isOwn = hasId(memberId) && members.stream()
+            .anyMatch(member -> member.id() == memberId && member.clientEndpoint().equals(host + ":" + clientPort));
+        final String setting = get("ukehi.http.endpoint", "localhost");
+        final InetSocketAddress own =
+            isOwn && !HttpAddress.OFF.equals(setting) ? HttpAddress.parse(setting, clientPort) : null;
+        return null == own || own.isUnresolved() || own.getAddress().isAnyLocalAddress() ?
+            InetSocketAddress.createUnresolved(host, null == own ? clientPort : own.getPort()) : own;
+    }
+
+    private boolean hasId(final int memberId)
+    {
+        try
+        {
+            return number("ukehi.member.id", 0) == memberId;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // No member starts with such an id, and other members can be asked all the same.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.ukehi.internal.cli.common;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Delays the end of the process after SIGTERM or Ctrl-C until this is closed. Open it before the resources that must be
+ * closed in order, so that it is closed after them.
+ * <p>
+ * It does not wait for the thread that closes it: that thread may call {@link System#exit}, which does not return while
+ * the process ends.
+ */
+public final class StopSignal implements AutoCloseable
+{
+    private static final long PATIENCE_MS = 5_000;
+
+    private final long patienceMs;
+    private final CountDownLatch asked = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    public StopSignal()
+    {
+        this(PATIENCE_MS);
+    }
+
+    /** @param patienceMs longest delay of the end. */
+    public StopSignal(final long patienceMs)
+    {
+        this.patienceMs = patienceMs;
+        try
+        {
+            Runtime.getRuntime().addShutdownHook(new Thread(this::holdBack, "stop-signal"));
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // The process is ending already.
+            asked.countDown();
+        }
+    }
+
+    private void holdBack()
+    {
+        asked.countDown();
+        try
+        {
+            closed.await(patienceMs, TimeUnit.MILLISECONDS);
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for a moment; returns whether a signal asks the process to end. */
+    public boolean await(final long timeoutMs) throws InterruptedException
+    {
+        return asked.await(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether a signal asks the process to end. */
+    public boolean isAsked()
+    {
+        return 0 == asked.getCount();
+    }
+
+    @Override
+    public void close()
+    {
+        closed.countDown();
+    }
+}

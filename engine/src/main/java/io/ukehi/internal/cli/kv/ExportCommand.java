@@ -1,0 +1,40 @@
+package io.ukehi.internal.cli.kv;
+
+import io.ukehi.internal.cli.common.Arguments;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.kv.KvEntry;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi export [PREFIX]}: keys and values for {@code ukehi import}. */
+@Command(
+    name = "export",
+    description = "Prints all keys and values for \"ukehi import\", a JSON object a line: \"key\" and \"value\", or " +
+        "\"keyBase64\" and \"valueBase64\" for bytes that are not UTF-8. Leaves out locks, which belong to their " +
+        "holders, and keys that expire. Writes may come between two lines; a backup has the state at one moment.")
+public final class ExportCommand implements Callable<Integer>
+{
+    @Mixin
+    private ClusterOptions cluster;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
+    private String prefix = "";
+
+    @Override
+    public Integer call()
+    {
+        try (StoreScan scan = new StoreScan(cluster.contextsOfKeys(), Arguments.bytes(prefix), false))
+        {
+            for (KvEntry entry = scan.next(); null != entry && !System.out.checkError(); entry = scan.next())
+            {
+                if (!entry.isLock())
+                {
+                    Terminal.print(ScanFormat.JSON.line(entry.key(), entry.value()));
+                }
+            }
+        }
+        return 0;
+    }
+}

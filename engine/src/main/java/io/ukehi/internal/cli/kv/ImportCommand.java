@@ -1,0 +1,181 @@
+package io.ukehi.internal.cli.kv;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.Outcome;
+import io.ukehi.client.OutcomeUnknownException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.kv.ImportReader.Entry;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvException;
+import io.ukehi.kv.KvReplyDecoder;
+import io.ukehi.kv.KvStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Command;
+
+/** {@code ukehi import}: stores what {@code ukehi export} has printed. */
+@Command(
+    name = "import",
+    description = "Stores keys and values from standard input: JSON objects, one a line, as \"ukehi export\" and " +
+        "\"ukehi scan --format json\" print them. Replaces values, but no locks. You may repeat it after a failure. " +
+        "Exit code 4 if it is unknown whether some values are stored.")
+public final class ImportCommand extends ClusterCommand
+{
+    /** Entries under way at a time, and their bytes. */
+    private static final int BATCH = 256;
+    private static final int BATCH_LENGTH = 4 * 1024 * 1024;
+    private static final long POLL_INTERVAL_NS = 20_000;
+
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[KvCodec.MAX_COMMAND_LENGTH]);
+    private final KvReplyDecoder reply = new KvReplyDecoder();
+    private final List<Entry> batch = new ArrayList<>();
+    private long storedCount;
+    /** Entries that were sent, and may be stored although they are not counted. */
+    private final Set<Entry> unknown = new HashSet<>();
+
+    @Override
+    public Integer call()
+    {
+        try
+        {
+            storeAll(new ImportReader(System.in));
+        }
+        catch (final IOException | IllegalStateException | IllegalArgumentException | UkehiClientException |
+            KvException ex)
+        {
+            final boolean isInDoubt = !unknown.isEmpty() || ex instanceof OutcomeUnknownException;
+            System.err.println("ukehi: " + ex.getMessage() + ". " + storedCount + " values are stored" +
+                (isInDoubt ? ", and perhaps some more" : "") + "; you may repeat the whole import");
+            return isInDoubt ? ClusterOptions.EXIT_UNKNOWN : 1;
+        }
+        output.print("stored " + storedCount + " values", "count", storedCount);
+        return 0;
+    }
+
+    private void storeAll(final ImportReader in) throws IOException
+    {
+        // The first lines come before the connection: they may take long, and a session would expire meanwhile.
+        boolean isEnded = readBatch(in);
+        final List<ClientContext> contexts = batch.isEmpty() ? List.of() : cluster.contextsOfKeys();
+        final UkehiClient[] clients = new UkehiClient[contexts.size()];
+        try
+        {
+            while (!batch.isEmpty())
+            {
+                batch.stream().collect(Collectors.groupingBy(entry -> cluster.indexOf(entry.key())))
+                    .forEach((group, entries) ->
+                    {
+                        clients[group] =
+                            null == clients[group] ? UkehiClient.connect(contexts.get(group)) : clients[group];
+                        store(clients[group], entries);
+                    });
+                batch.clear();
+                isEnded = isEnded || readBatch(in);
+            }
+        }
+        finally
+        {
+            CloseHelper.closeAll(clients);
+        }
+    }
+
+    /** Whether that was the end of the input. */
+    private boolean readBatch(final ImportReader in) throws IOException
+    {
+        int length = 0;
+        while (batch.size() < BATCH && length < BATCH_LENGTH)
+        {
+            final Entry entry = in.next();
+            if (null == entry)
+            {
+                return true;
+            }
+            batch.add(entry);
+            length += entry.value().length;
+        }
+        return false;
+    }
+
+    /**
+     * Sends the entries as new ones, without waiting for each. Those that are not new, or that expire, follow one by
+     * one, in their order.
+     */
+    private void store(final UkehiClient client, final List<Entry> entries)
+    {
+        final KvClient store = new KvClient(client);
+        final Set<Entry> others = new HashSet<>();
+        final Set<ByteBuffer> keys = new HashSet<>();
+        final List<Entry> sent = new ArrayList<>();
+        final int[] answered = {0};
+        for (final Entry entry : entries)
+        {
+            // A later entry of a key must not overtake an earlier one.
+            long result = keys.add(ByteBuffer.wrap(entry.key())) && 0 == entry.ttlNs() ? offer(client, entry) : 0;
+            while (UkehiClient.BACK_PRESSURED == result && client.outstandingCount() > 0)
+            {
+                poll(client, sent, answered, others);
+                result = offer(client, entry);
+            }
+            (result > 0 ? sent : others).add(entry);
+        }
+        while (answered[0] < sent.size())
+        {
+            poll(client, sent, answered, others);
+        }
+        storedCount += entries.size() - others.size();
+        for (final Entry entry : entries.stream().filter(others::contains).toList())
+        {
+            final long version = 0 == entry.ttlNs() ? store.putUnlessLock(entry.key(), entry.value()) :
+                PutCommand.putUnlessLock(store, entry.key(), entry.value(), entry.ttlNs());
+            if (KvCodec.NO_VERSION == version)
+            {
+                throw new IllegalStateException("line " + entry.line() + ": there is a lock under this key. Break it " +
+                    "with \"ukehi delete\", or remove the line");
+            }
+            unknown.remove(entry);
+            storedCount++;
+        }
+    }
+
+    private long offer(final UkehiClient client, final Entry entry)
+    {
+        return client.offer(command, 0, KvCodec.encodeCasAbsent(
+            command, 0, new UnsafeBuffer(entry.key()), 0, entry.key().length,
+            new UnsafeBuffer(entry.value()), 0, entry.value().length));
+    }
+
+    /** The replies come in the order of the commands. */
+    private void poll(
+        final UkehiClient client, final List<Entry> sent, final int[] answered, final Set<Entry> others)
+    {
+        final int before = answered[0];
+        client.poll((id, outcome, code, index, token, buffer, offset, length) ->
+        {
+            final Entry entry = sent.get(answered[0]++);
+            if (Outcome.UNKNOWN == outcome)
+            {
+                unknown.add(entry);
+            }
+            if (Outcome.COMMITTED != outcome || !reply.wrap(buffer, offset, length) || KvStatus.OK != reply.status())
+            {
+                others.add(entry);
+            }
+        });
+        if (before == answered[0])
+        {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.ukehi.internal.cli.kv;
+
+import io.ukehi.internal.settings.SettingsFile;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvTransaction;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.json.JSONException;
+import org.json.JSONObject;
+import org.json.JSONTokener;
+
+/** Reads the input of {@code ukehi import}. Refuses what the import would not store as its author meant it. */
+final class ImportReader
+{
+    private static final char MARK = '\uFEFF';
+    private static final long MAX_TTL_MS = TimeUnit.NANOSECONDS.toMillis(KvTransaction.MAX_TTL_NS);
+    private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
+        "commands. If the entries are right as they are, remove that name";
+
+    /** An object of the input. Its time to live is 0 if it does not expire. */
+    record Entry(long line, byte[] key, byte[] value, long ttlNs)
+    {
+    }
+
+    private final InputStream in;
+    private final Charset charset;
+    private final byte[] lineFeed;
+    private final byte[] carriageReturn;
+    private JSONTokener rest = new JSONTokener("");
+    private boolean isAfterReturn;
+    private long lineCount;
+    /** The database of Redis from which the entries come; null until one names it. */
+    private Object database;
+
+    ImportReader(final InputStream input) throws IOException
+    {
+        in = new BufferedInputStream(input);
+        in.mark(Integer.BYTES);
+        charset = SettingsFile.charset(in.readNBytes(Integer.BYTES));
+        in.reset();
+        lineFeed = "\n".getBytes(charset);
+        carriageReturn = "\r".getBytes(charset);
+    }
+
+    /**
+     * The next entry, or null at the end. Skips locks, which {@code ukehi scan} prints too.
+     *
+     * @throws IllegalStateException with the line and the cause, if the input is wrong.
+     */
+    Entry next() throws IOException
+    {
+        try
+        {
+            while (findObject())
+            {
+                final JSONObject object = readObject();
+                final Entry entry = entry(object);
+                if (!object.optBoolean("lock"))
+                {
+                    return entry;
+                }
+            }
+            return null;
+        }
+        catch (final CharacterCodingException ex)
+        {
+            throw new IllegalStateException("line " + lineCount + " is not in " + charset + ". Convert the file to " +
+                "UTF-8, for example with \"iconv -f windows-1252 -t utf-8\". If it is compressed, unpack it", ex);
+        }
+        catch (final JSONException | IllegalArgumentException ex)
+        {
+            throw new IllegalStateException(
+                "line " + lineCount + " is not as \"ukehi export\" prints it: " + ex.getMessage(), ex);
+        }
+    }
+
+    private JSONObject readObject()
+    {
+        try
+        {
+            return new JSONObject(rest);
+        }
+        catch (final JSONException ex)
+        {
+            throw rest.end() ? new JSONException("its object does not end on this line. If the file is indented, " +
+                "convert it with \"jq -c .\"", ex) : ex;
+        }
+    }
+
+    /** Where two files were joined, a line may have two objects, and a byte order mark between them. */
+    private boolean findObject() throws IOException
+    {
+        while (null != rest)
+        {
+            final char symbol = rest.nextClean();
+            if ('{' == symbol)
+            {
+                rest.back();
+                return true;
+            }
+            if (0 == symbol)
+            {
+                rest = readLine();
+            }
+            else if (MARK != symbol && ',' != symbol && !Character.isWhitespace(symbol))
+            {
+                throw new JSONException(
+                    '[' == symbol ? "it begins an array" + CONVERT : "it has text outside an object. Remove that text");
+            }
+        }
+        return false;
+    }
+
+    /** Null at the end. A {@code Reader} decodes ahead, so it could not tell which line has a wrong byte. */
+    private JSONTokener readLine() throws IOException
+    {
+        final ByteArrayOutputStream line = new ByteArrayOutputStream();
+        final byte[] unit = new byte[lineFeed.length];
+        int length;
+        while ((length = in.readNBytes(unit, 0, unit.length)) > 0)
+        {
+            final boolean isFeed = Arrays.equals(unit, 0, length, lineFeed, 0, unit.length);
+            final boolean isEnd = isFeed && !isAfterReturn;
+            isAfterReturn = Arrays.equals(unit, 0, length, carriageReturn, 0, unit.length);
+            if (isEnd || isAfterReturn)
+            {
+                break;
+            }
+            line.write(unit, 0, isFeed ? 0 : length);
+        }
+        lineCount++;
+        final String text = charset.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();
+        // The parser would take it for the end of the line.
+        if (text.indexOf(0) >= 0)
+        {
+            throw new JSONException("it has a zero byte. Save the whole file in one encoding");
+        }
+        return 0 == length && text.isEmpty() ? null : new JSONTokener(text);
+    }
+
+    private Entry entry(final JSONObject object)
+    {
+        refuseForeign(object);
+        if (object.has("type") && object.opt("db") instanceof final Integer number)
+        {
+            if (null != database && !database.equals(number))
+            {
+                throw new JSONException("it is from another database of Redis, whose keys may be the same" + CONVERT);
+            }
+            database = number;
+        }
+        final byte[] key = bytes(object, "key");
+        final byte[] value = bytes(object, "value");
+        if (0 == key.length || key.length > KvCodec.MAX_KEY_LENGTH || value.length > KvCodec.MAX_VALUE_LENGTH)
+        {
+            throw new JSONException("a key has 1 to " + KvCodec.MAX_KEY_LENGTH + " bytes, a value at most " +
+                KvCodec.MAX_VALUE_LENGTH);
+        }
+        final long ttlMs = object.optLong("ttlMs");
+        if (!object.isNull("ttlMs") && (ttlMs < 1 || ttlMs > MAX_TTL_MS || ttlMs != object.optDouble("ttlMs")))
+        {
+            throw new JSONException("\"ttlMs\" must be a whole number from 1 to " + MAX_TTL_MS);
+        }
+        return new Entry(lineCount, key, value, TimeUnit.MILLISECONDS.toNanos(ttlMs));
+    }
+
+    /** Other stores export "key" and "value" too, with another meaning. The names beside them show that. */
+    private static void refuseForeign(final JSONObject object)
+    {
+        for (final String name : object.keySet())
+        {
+            final String cause = switch (name.toLowerCase(Locale.ROOT))
+            {
+                case "kvs", "create_revision", "mod_revision" ->
+                    object.has("keyBase64") ? null : "is from etcd, which exports keys and values in Base64";
+                case "flags" -> object.has("valueBase64") || !(object.opt(name) instanceof Number) ?
+                    null : "is from Consul, which exports values in Base64";
+                case "ttl", "pttl", "expireat", "expiration" ->
+                    object.has("ttlMs") || object.isNull(name) || -1 == object.optLong(name) ||
+                        0 == object.optDouble(name) ?
+                        null : "is a time limit in an unknown unit, and the import reads only \"ttlMs\"";
+                default -> null;
+            };
+            if (null != cause)
+            {
+                throw new JSONException("\"" + name + "\" " + cause + CONVERT);
+            }
+        }
+    }
+
+    private static byte[] bytes(final JSONObject object, final String name)
+    {
+        if (object.has(name + "Base64"))
+        {
+            return Base64.getDecoder().decode(object.getString(name + "Base64"));
+        }
+        final String text = object.getString(name);
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text))
+        {
+            throw new JSONException("half a character in the " + name);
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,77 @@
+package io.ukehi.internal.cli.kv;
+
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvEntry;
+import io.ukehi.kv.KvTransaction;
+import io.ukehi.kv.KvTransactionResult;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi put KEY VALUE}. */
+@Command(
+    name = "put",
+    description = "Stores a value under a key. Exit code 1 if it is not stored, 4 if that is unknown.")
+public final class PutCommand extends ClusterCommand
+{
+    @Parameters(index = "0", paramLabel = "KEY")
+    private String key;
+
+    @Parameters(index = "1", paramLabel = "VALUE", description = StoreInput.VALUE_HELP)
+    private String value;
+
+    @Option(names = "--ttl", paramLabel = "TIME", converter = TtlConverter.class,
+        description = "Removes the key after this time: a number with ms, s, m, h or d.")
+    private Long ttlNs;
+
+    /** With only its arguments. */
+    public static PutCommand of(final String key, final String value)
+    {
+        final PutCommand command = new PutCommand();
+        command.key = key;
+        command.value = value;
+        return command;
+    }
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final byte[] keyBytes = StoreInput.key(key);
+        final byte[] valueBytes = StoreInput.value(value);
+        return cluster.withStore(List.of(keyBytes), (client, store) ->
+        {
+            final long version = null == ttlNs ?
+                store.putUnlessLock(keyBytes, valueBytes) : putUnlessLock(store, keyBytes, valueBytes, ttlNs);
+            if (KvCodec.NO_VERSION == version)
+            {
+                throw new IllegalStateException(
+                    "there is a lock under " + key + ": store the value under another key, or " +
+                    "break the lock with \"ukehi delete\"");
+            }
+            output.print("stored, version " + version, "version", version);
+            return 0;
+        });
+    }
+
+    static long putUnlessLock(final KvClient store, final byte[] key, final byte[] value, final long ttlNs)
+    {
+        KvTransactionResult result = store.commit(
+            new KvTransaction().ifAbsent(key).put(key, value, ttlNs).otherwise().get(key));
+        while (!result.isDone())
+        {
+            final KvEntry found = result.entries().getFirst();
+            if (found.isLock())
+            {
+                return KvCodec.NO_VERSION;
+            }
+            final KvTransaction transaction = KvCodec.NO_VERSION == found.version() ?
+                new KvTransaction().ifAbsent(key) : new KvTransaction().ifVersion(key, found.version());
+            result = store.commit(transaction.put(key, value, ttlNs).otherwise().get(key));
+        }
+        return result.version();
+    }
+}

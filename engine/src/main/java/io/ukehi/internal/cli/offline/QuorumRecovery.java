@@ -1,0 +1,295 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.log.DoubtFile;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.replica.SnapshotStart;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.storage.BootId;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Origin;
+import io.ukehi.log.Durability;
+import io.ukehi.log.StorageException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Makes some members the only voters of a new incarnation of the cluster, if the majority is lost for good. The other
+ * members do not belong to the new incarnation, and entries that only they had are lost. Works on the data directory of
+ * one stopped member, and is repeated on each of the new voters.
+ * <p>
+ * <b>The members need not agree beforehand.</b> Each appends a configuration of the new voters to its own log, with the
+ * term of its last entry plus {@link ClusterRestore#SKIPPED_TERMS}. The entry depends on nothing but the log and the
+ * voters. So two such entries with the same index and term are the same, after the same entries (Log Matching), and
+ * the logs keep their order of being up to date. Each member then waits for all the others as its witnesses, so the
+ * most complete log wins the election. Its leader replaces the other entries, and draws a new identity.
+ * <p>
+ * <b>The incarnation</b> of several voters follows from the voters, the old identity, and the operator's name for this
+ * recovery. So a member does not hear those that were given other voters, or that come from an earlier recovery.
+ * <p>
+ * <b>After the loss of a new voter</b> the command is repeated without it, under the same name. The lost one may have
+ * led, and have sent the new identity to some voters only. So a repetition takes the old identity's part of the
+ * incarnation from the directory, not from the log. Those voters keep their logs, and one of them is elected. Another
+ * voter's new entry may then have the index and term of the leader's earlier one: as a follower it gives its own up.
+ * <p>
+ * <b>After a crash</b> the command can be repeated. The first step moves the directory to its own incarnation, in
+ * which neither the old members nor the new ones hear it, and the last step to that of the new voters. A repetition
+ * replaces its own entry, because a second one would make this log win against more complete ones.
+ */
+public final class QuorumRecovery
+{
+    private static final int SCAN_LENGTH = 1024 * 1024;
+
+    private QuorumRecovery()
+    {
+    }
+
+    /**
+     * The result of a recovery.
+     *
+     * @param incarnation of the cluster.
+     * @param before      the earlier members.
+     * @param index       of the configuration with the new voters.
+     * @param term        of that configuration.
+     */
+    public record Result(long incarnation, Configuration before, long index, long term)
+    {
+    }
+
+    /** Makes the member of a directory the only voter, of a random incarnation. */
+    public static Result recover(final Path directory, final FileStorage storage, final IdentityFile.Identity owner)
+    {
+        return recover(directory, storage, owner, randomIncarnation(), owner.memberId());
+    }
+
+    /**
+     * Makes the member of a directory one of the new voters.
+     *
+     * @param directory data directory, which {@code storage} has opened.
+     * @param owner     owner of the directory.
+     * @param voters    ids of the new voters, rising.
+     * @throws StorageException if the directory does not name these members, or cannot be written.
+     */
+    static Result recover(
+        final Path directory,
+        final FileStorage storage,
+        final IdentityFile.Identity owner,
+        final long incarnation,
+        final int... voters)
+    {
+        final SnapshotStore snapshots = snapshotsOf(directory, owner);
+        final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
+            .durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()).logId(owner.logId());
+        try (HardStateFile hardState = HardStateFile.open(storage);
+            SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))
+        {
+            if (null == snapshots ? log.firstIndex() > 1 : SnapshotStart.hasGap(snapshots, log))
+            {
+                throw new StorageException("the log begins with entry " + log.firstIndex() + ", and no intact " +
+                    "snapshot has all before it. Put the snapshot back, use another member, or restore a backup");
+            }
+            if (null != snapshots)
+            {
+                // Otherwise the next start would replace the log, and the new configuration with it.
+                SnapshotStart.reconcile(snapshots, log);
+            }
+            final SnapshotManifest snapshot = newestOf(snapshots);
+            final long last = log.lastIndex();
+            final boolean isRepeated = last >= log.firstIndex() && isOwnEntry(log.termAt(last - 1), log.lastTerm()) &&
+                last > Math.max(log.recovery().commitIndex(), null == snapshot ? 0 : snapshot.index());
+            final Configuration before = newest(snapshot, log, isRepeated ? last - 1 : last);
+            final Configuration after = next(before, owner.memberId(), voters);
+
+            IdentityFile.incarnation(storage, interimOf(incarnation, owner.memberId()));
+            try (DoubtFile doubt = DoubtFile.open(storage); ClusterFile cluster = ClusterFile.open(storage))
+            {
+                cluster.identity(0);
+                cluster.onOrigin(Origin.of(directory));
+                // A copy waits for all other voters.
+                cluster.isCopy(voters.length > 1);
+                doubt.clear();
+            }
+            if (isRepeated)
+            {
+                log.truncateFrom(last);
+            }
+            final long term = log.lastTerm() + ClusterRestore.SKIPPED_TERMS;
+            if (!isRepeated)
+            {
+                // The lost members may have led in the stored term without an entry reaching this log.
+                hardState.store(
+                    Math.max(hardState.term(), log.lastTerm()) + ClusterRestore.SKIPPED_TERMS, owner.memberId());
+            }
+            final long index = append(log, term, after);
+            IdentityFile.incarnation(storage, incarnation);
+            return new Result(incarnation, before, index, term);
+        }
+    }
+
+    /** Whether an entry is the one that a recovery has appended. No election leaves out exactly so many terms. */
+    static boolean isOwnEntry(final long termBefore, final long term)
+    {
+        return term - termBefore == ClusterRestore.SKIPPED_TERMS;
+    }
+
+    static long randomIncarnation()
+    {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+
+    /** The upper half does not depend on the identity, so that {@link #isOf} still knows it when that has changed. */
+    static long incarnationOf(final String name, final int[] voters, final long identity)
+    {
+        return (hash(name + Arrays.toString(voters)) << Integer.SIZE | hash(name + "/" + identity) | 1) &
+            Long.MAX_VALUE;
+    }
+
+    /** The incarnation of a repetition with other voters: it keeps the half that follows from the old identity. */
+    static long incarnationAfter(final long earlier, final String name, final int[] voters)
+    {
+        return incarnationOf(name, voters, 0) & -1L << Integer.SIZE | earlier & -1L >>> Integer.SIZE;
+    }
+
+    /** The incarnation that a member has while the command changes its directory, and the reverse. */
+    static long interimOf(final long incarnation, final int memberId)
+    {
+        return incarnation ^ (long)memberId << Integer.SIZE;
+    }
+
+    /** Whether an incarnation comes from the recovery with this name and these voters. */
+    static boolean isOf(final long incarnation, final String name, final int[] voters)
+    {
+        return incarnation >>> Integer.SIZE == incarnationOf(name, voters, 0) >>> Integer.SIZE;
+    }
+
+    private static long hash(final String text)
+    {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits() >>> Integer.SIZE;
+    }
+
+    /** What an operator who compares the members' last entries must know, if a snapshot is ahead of the log. */
+    public static Optional<String> snapshotAhead(final Path directory, final WalReport log)
+    {
+        return Optional.ofNullable(log.identity()).map(owner -> newestOf(snapshotsOf(directory, owner)))
+            .filter(snapshot -> snapshot.index() > log.lastIndex() || snapshot.term() > log.lastTerm())
+            .map(snapshot -> "A snapshot replaces this log. So this member's last entry is " + snapshot.index() +
+                " of term " + snapshot.term() + ": compare that with the other members.");
+    }
+
+    /**
+     * The configuration of the new voters, without an identity.
+     *
+     * @param before null if the directory does not name the members.
+     * @throws StorageException if these members cannot go on with this one.
+     */
+    static Configuration next(final Configuration before, final int memberId, final int... voters)
+    {
+        if (null == before || !before.isMember(memberId))
+        {
+            throw new StorageException("neither log nor snapshot has member " + memberId +
+                " among the members: no leader has ever reached it");
+        }
+        Configuration next = Configuration.NONE;
+        for (final int id : voters)
+        {
+            if (!before.isMember(id))
+            {
+                throw new StorageException("member " + memberId + " knows no member " + id + ". The members are " +
+                    Arrays.toString(before.members()));
+            }
+            next = next.plusVoter(id, before.endpoint(id));
+        }
+        if (!next.isVoter(memberId))
+        {
+            throw new StorageException("this is the directory of member " + memberId + ", which is not among the " +
+                "new voters. Add it later, with an empty directory");
+        }
+        return next.succeeding(before);
+    }
+
+    /** The newest configuration of the log up to an index, or of the snapshot that it follows; null if none. */
+    private static Configuration newest(final SnapshotManifest snapshot, final RaftLog log, final long lastIndex)
+    {
+        Configuration newest = null == snapshot ? null : Configuration.decode(snapshot.members());
+        final EntryCursor entries = log.newCursor();
+        long index = log.firstIndex();
+        while (index <= lastIndex)
+        {
+            if (log.read(index, lastIndex, SCAN_LENGTH, entries) <= 0)
+            {
+                throw new StorageException("entry " + index + " of the log cannot be read");
+            }
+            index += entries.count();
+            while (entries.next())
+            {
+                newest = EntryType.CONFIGURATION == entries.type() ? Configuration.decode(
+                    entries.buffer(), entries.payloadOffset(), entries.payloadLength()) : newest;
+            }
+        }
+        return newest;
+    }
+
+    static SnapshotManifest newestOf(final SnapshotStore snapshots)
+    {
+        return null == snapshots ? null : snapshots.newest();
+    }
+
+    /** Only for its manifests, since its files are closed. Null if there is no directory of snapshots. */
+    static SnapshotStore snapshotsOf(final Path directory, final IdentityFile.Identity owner)
+    {
+        final Path path = directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        if (!Files.isDirectory(path))
+        {
+            return null;
+        }
+        try (FileStorage storage = FileStorage.open(path))
+        {
+            return SnapshotStore.open(storage, new SnapshotConfig(
+                owner.clusterId(), owner.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT,
+                SnapshotConfig.RETENTION_DEFAULT));
+        }
+    }
+
+    private static long append(final SegmentedLog log, final long term, final Configuration configuration)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(configuration.toBytes());
+        long index;
+        do
+        {
+            index = log.append(EntryType.CONFIGURATION, term, FencingToken.of(term, 1), log.lastClusterTimeNs(),
+                payload, 0, payload.capacity());
+        }
+        while (Refusal.BACK_PRESSURED.is(index) && log.flusher().doWork() > 0);
+        if (index < 0)
+        {
+            throw new StorageException("there is no room for an entry in the log: " + index);
+        }
+        do
+        {
+            log.flush();
+        }
+        while (log.flusher().doWork() > 0);
+        Invariant.check(log.durableIndex() == index, "what was forced is durable", index, log.durableIndex());
+        return index;
+    }
+}

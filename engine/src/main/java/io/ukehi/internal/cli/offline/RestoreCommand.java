@@ -1,0 +1,133 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi restore FILE --members LIST}: the data directories of a new cluster, from a backup. */
+@Command(
+    name = "restore",
+    description = "Makes data directories of a new cluster from a backup. Start its members on them as usual, with " +
+        "the same list. Members of the old cluster cannot join. Changes nothing if the file is damaged, the list is " +
+        "wrong or a directory is not empty.")
+public final class RestoreCommand implements Callable<Integer>
+{
+    private static final int HEX = 16;
+
+    @Mixin
+    private Output output;
+
+    @Option(
+        names = "--members",
+        required = true,
+        paramLabel = "LIST",
+        description = "All members of the new cluster, as in ukehi.members: ID=HOST:PEERPORT:CLIENTPORT,...")
+    private String members;
+
+    @Option(
+        names = "--directory",
+        paramLabel = "DIR",
+        description = "Where the directories are made: node-1, node-2, ... With --member, the data directory itself. " +
+            "Default: ukehi-data, where members started beside it look.")
+    private Path directory;
+
+    @Option(
+        names = "--member",
+        paramLabel = "ID",
+        description = "Makes the data directory of this member only, on its own machine.")
+    private Integer member;
+
+    @Option(
+        names = "--identity",
+        paramLabel = "HEX",
+        description = "With --member, from the second machine on: the cluster's identity, which the first one has " +
+            "printed. Never use it for another restore.")
+    private String identity;
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "Made by \"ukehi backup\".")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        final ClusterRestore restore = prepare();
+        final Map<Integer, Path> directories = directories(restore.configuration());
+        for (final Path wanted : directories.values())
+        {
+            ClusterRestore.checkEmpty(wanted);
+        }
+        final Map<String, Object> made = new TreeMap<>();
+        for (final Map.Entry<Integer, Path> wanted : directories.entrySet())
+        {
+            restore.restore(wanted.getKey(), wanted.getValue());
+            made.put(wanted.getKey().toString(), wanted.getValue().toString());
+        }
+        final String name = Output.hex(restore.configuration().identity());
+        final List<SnapshotManifest> groups = restore.manifests();
+        final StringBuilder text = new StringBuilder("cluster " + name + " begins with the state " +
+            (1 == groups.size() ? "at index " + groups.getFirst().index() + ":" :
+            "of " + groups.size() + " groups. Set ukehi.groups=" + groups.size() + " for:"));
+        made.forEach((id, path) -> text.append("\n  member ").append(id).append(": ").append(path));
+        if (null != member && null == identity && restore.configuration().members().length > 1)
+        {
+            text.append("\nOn the machines of the other members, add --identity ").append(name);
+        }
+        output.print(text.toString(),
+            "clusterIdentity", name, "index", groups.getFirst().index(), "groups", groups.size(), "directories", made);
+        return 0;
+    }
+
+    private ClusterRestore prepare() throws IOException
+    {
+        try
+        {
+            return ClusterRestore.prepare(file, members, null == identity ? 0 : identityGiven());
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalStateException("that cannot be:\n  " + ex.getMessage());
+        }
+    }
+
+    private long identityGiven()
+    {
+        if (null == member || !identity.matches("[0-9a-f]{16}") || 0 >= Long.parseUnsignedLong(identity, HEX))
+        {
+            throw new IllegalArgumentException("--identity goes with --member, and is what the first \"ukehi " +
+                "restore\" has printed");
+        }
+        return Long.parseUnsignedLong(identity, HEX);
+    }
+
+    private Map<Integer, Path> directories(final Configuration configuration)
+    {
+        final Path root = null == directory ? Path.of("ukehi-data") : directory;
+        final Map<Integer, Path> directories = new TreeMap<>();
+        if (null == member)
+        {
+            for (final int id : configuration.members())
+            {
+                directories.put(id, root.resolve("node-" + id));
+            }
+        }
+        else if (configuration.isMember(member))
+        {
+            directories.put(member, null == directory ? root.resolve("node-" + member) : directory);
+        }
+        else
+        {
+            throw new IllegalStateException("--members does not name member " + member);
+        }
+        return directories;
+    }
+}

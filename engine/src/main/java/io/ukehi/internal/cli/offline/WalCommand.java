@@ -1,0 +1,15 @@
+package io.ukehi.internal.cli.offline;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code ukehi wal}: inspects, checks, converts and salvages data directories without a running node. */
+@Command(
+    name = "wal",
+    description = "Inspects the log of a data directory, checks it, converts it, or salvages what is intact.",
+    subcommands = {
+        WalInspectCommand.class, WalVerifyCommand.class, WalDumpCommand.class, WalSalvageCommand.class,
+        WalConvertCommand.class, CommandLine.HelpCommand.class})
+public final class WalCommand
+{
+}

@@ -1,0 +1,289 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.log.HardStateFile;
+import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.segment.EntryFrame;
+import io.ukehi.internal.segment.LogTail;
+import io.ukehi.internal.segment.OlderLogs;
+import io.ukehi.internal.segment.SegmentHeader;
+import io.ukehi.internal.segment.WalEntry;
+import io.ukehi.internal.segment.WalFormat;
+import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.Storage;
+import io.ukehi.log.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import org.agrona.CloseHelper;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Copies the entries of a {@link WalReader} to an empty directory, as a native log on which a node can start. {@code
+ * ukehi wal convert} and {@code ukehi wal salvage} use it, with its options.
+ * <p>
+ * It writes term and vote, then the log, which it closes in order, and the identity last. A node refuses a directory
+ * with a log and no identity, so it never starts on an unfinished copy.
+ * <p>
+ * <b>Term and vote.</b> The copy keeps a sound record of the source, but its term is at least that of the last entry.
+ * If the source has none, the member's votes are unknown. Then the copy begins in a term after that of the last entry
+ * and after {@code --term-seen}, in which the member cannot have voted.
+ */
+final class WalCopy
+{
+    private static final String WHERE_TO =
+        "The copy goes into a directory that is empty, or does not exist yet";
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "Data directory; the command does not change it.")
+    Path source;
+
+    @Parameters(index = "1", paramLabel = "TARGET", description = "Directory for the copy: new, or empty.")
+    Path target;
+
+    @Option(names = "--member", paramLabel = "ID",
+        description = "Member that owns the copy, if DIR does not say. Default: the first one that starts on it.")
+    private int memberId;
+
+    @Option(names = "--group", paramLabel = "ID", description = "Raft group of that member; default ${DEFAULT-VALUE}.")
+    private int groupId = 0;
+
+    @Option(names = "--cluster", paramLabel = "ID", description = "Cluster of that member; default ${DEFAULT-VALUE}.")
+    private long clusterId = 1;
+
+    @Option(names = "--term-seen", paramLabel = "TERM",
+        description = "Highest term that any member has seen; needed if term and vote of DIR are lost.")
+    private long termSeen;
+
+    @Option(names = "--segment-length", paramLabel = "BYTES",
+        description = "Length of the copy's segments; default: as in DIR, or 64 MiB.")
+    private int segmentLength;
+
+    @Mixin
+    private WalPolicy policy;
+
+    /**
+     * The result of a copy.
+     *
+     * @param source     report on the source.
+     * @param entries    number of copied entries.
+     * @param term       in which the copy begins.
+     * @param votedFor   in that term, 0 for nobody.
+     * @param isVoteLost whether the source had no sound record of term and vote.
+     */
+    record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost)
+    {
+        /** Names and values for {@link Output}. */
+        Object[] values()
+        {
+            return new Object[]{
+                "entries", entries, "isShort", source.hasHole(), "term", term,
+                "votedFor", votedFor, "source", Output.object(WalText.values(source))};
+        }
+
+        String vote()
+        {
+            return "term " + term + ", vote for " + (0 == votedFor ? "nobody" : votedFor) +
+                (isVoteLost ? ": the source has no intact record of them, so the copy begins in a later term " +
+                "than all known ones" : "");
+        }
+    }
+
+    /**
+     * Copies the log of a directory that no node uses.
+     *
+     * @param isSalvage whether the copy may end at damage. The policy, if the user names one, decides instead.
+     * @throws StorageException if the source is in use or has damage that is not allowed, if the target is not empty,
+     *                          or if writing fails. Then delete the target.
+     */
+    Result copy(final boolean isSalvage)
+    {
+        if (segmentLength < 0 || 0 != segmentLength % 4096)
+        {
+            throw new IllegalStateException("--segment-length must be a multiple of 4096: " + segmentLength);
+        }
+        final LockedFile lock = FileStorage.lockForReading(source);
+        try
+        {
+            return copyLocked(policy.mayLeaveOut(isSalvage));
+        }
+        finally
+        {
+            CloseHelper.quietClose(lock);
+        }
+    }
+
+    private Result copyLocked(final boolean mayLeaveOut)
+    {
+        final WalReport found = WalReader.inspect(source);
+        checkSource(found, mayLeaveOut);
+        try (FileStorage storage = FileStorage.open(target))
+        {
+            for (final String name : storage.list())
+            {
+                if (!FileStorage.LOCK_FILE.equals(name))
+                {
+                    throw new StorageException(target + " holds \"" + name + "\" already. " + WHERE_TO);
+                }
+            }
+            try (WalReader reader = WalReader.open(source))
+            {
+                return copy(reader, found, storage);
+            }
+        }
+    }
+
+    private boolean isOntoItself()
+    {
+        try
+        {
+            return Files.exists(target) && Files.isSameFile(source, target);
+        }
+        catch (final IOException ex)
+        {
+            // The log reports the error when it opens the copy.
+            return false;
+        }
+    }
+
+    private void checkSource(final WalReport found, final boolean mayLeaveOut)
+    {
+        if (isOntoItself())
+        {
+            throw new StorageException(target + " holds the log that is to be copied. " + WHERE_TO);
+        }
+        if (found.segments().isEmpty())
+        {
+            throw new StorageException(source + " holds no log");
+        }
+        if (found.hasHole() && !mayLeaveOut)
+        {
+            throw new StorageException(found.faults().getLast() + ". What is intact before it can be had by " +
+                "`ukehi wal salvage DIR TARGET`");
+        }
+        // A directory of the earlier implementation has only the log.
+        final boolean hadVote = found.hardState().exists() || null != found.identity() ||
+            found.segments().stream().anyMatch(segment -> WalFormat.NATIVE == segment.format());
+        if (hadVote && 0 == found.hardState().soundCopies() && 0 == termSeen)
+        {
+            throw new StorageException("term and vote of " + source + " are lost, so that the member might vote " +
+                "twice. Name the highest term that any member has seen, as `ukehi status` prints it: --term-seen TERM");
+        }
+    }
+
+    private Result copy(final WalReader reader, final WalReport found, final Storage storage)
+    {
+        final boolean isVoteLost = 0 == found.hardState().soundCopies();
+        final boolean keepsVote = !isVoteLost && found.hardState().term() >= found.lastTerm();
+        final long term = isVoteLost ? firstTerm(found) : Math.max(found.hardState().term(), found.lastTerm());
+        final int votedFor = keepsVote ? found.hardState().votedFor() : 0;
+        try (HardStateFile hardState = HardStateFile.open(storage))
+        {
+            hardState.store(term, votedFor);
+        }
+        // With a new id, the segments of the source cannot be mistaken for those of the copy.
+        final long logId = ThreadLocalRandom.current().nextLong() | 1;
+        final long entries = copyLog(reader, found, storage, logId);
+        final IdentityFile.Identity owner = found.identity();
+        if (null != owner)
+        {
+            IdentityFile.create(storage, owner.clusterId(), owner.groupId(), owner.memberId(), logId);
+        }
+        else if (memberId > 0)
+        {
+            IdentityFile.create(storage, clusterId, groupId, memberId, logId);
+        }
+        else
+        {
+            IdentityFile.create(storage, 0, 0, IdentityFile.UNCLAIMED, logId);
+        }
+        return new Result(found, entries, term, votedFor, isVoteLost);
+    }
+
+    /** If other members' terms are unknown, the distance is that of a node which starts on such a directory. */
+    private long firstTerm(final WalReport found)
+    {
+        return 0 == termSeen ? OlderLogs.firstTerm(found.lastTerm()) : Math.max(found.lastTerm(), termSeen) + 1;
+    }
+
+    private long copyLog(final WalReader reader, final WalReport found, final Storage storage, final long logId)
+    {
+        final int minimum = SegmentHeader.LENGTH * 2 + EntryFrame.alignedLength(found.largest());
+        final int wanted = 0 != segmentLength ? segmentLength :
+            0 != reader.nativeSegmentLength() ? reader.nativeSegmentLength() : LogConfig.SEGMENT_LENGTH_DEFAULT;
+        final LogConfig config = new LogConfig()
+            .segmentLength(Math.max(wanted, minimum / SegmentHeader.LENGTH * SegmentHeader.LENGTH))
+            .maxPayloadLength(found.largest())
+            .allocationSliceLength(Integer.MAX_VALUE)
+            .logId(logId);
+        final SegmentedLog log = SegmentedLog.open(storage, config, () -> 0);
+        long entries = 0;
+        try
+        {
+            reader.begin();
+            final LogTail before = reader.tail();
+            if (before.index() > 0)
+            {
+                // A snapshot has replaced the beginning of the log.
+                log.resetTo(before.index(), before.term(), before.token(), before.clusterTimeNs(), before.crc());
+            }
+            while (reader.next())
+            {
+                append(log, reader.entry());
+                entries++;
+            }
+            finish(log, found);
+        }
+        catch (final Throwable thrown)
+        {
+            CloseHelper.quietClose(log::abandon);
+            throw thrown;
+        }
+        return entries;
+    }
+
+    private static void append(final SegmentedLog log, final WalEntry entry)
+    {
+        long index;
+        do
+        {
+            index = log.append(entry.type(), entry.term(), entry.token(), entry.clusterTimeNs(),
+                entry.payload(), 0, entry.payload().capacity());
+            if (Refusal.BACK_PRESSURED.is(index))
+            {
+                pump(log);
+            }
+        }
+        while (Refusal.BACK_PRESSURED.is(index));
+        if (Refusal.STORAGE_FULL.is(index))
+        {
+            throw new StorageException("no room for the copy");
+        }
+        Invariant.check(entry.index() == index, "an entry at its index", index, entry.index());
+    }
+
+    private static void finish(final SegmentedLog log, final WalReport found)
+    {
+        pump(log);
+        // As at a start, after damage it is unknown how much of the log is committed.
+        log.onCommit(null == found.mark() || !found.isSound() ? 0 :
+            Math.min(found.mark().commitIndex(), log.lastIndex()));
+        log.close();
+    }
+
+    private static void pump(final SegmentedLog log)
+    {
+        log.flush();
+        while (log.flusher().doWork() > 0)
+        {
+            log.flush();
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.ukehi.internal.cli.offline;
+
+import io.ukehi.internal.cli.common.Output;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi wal verify DIR}: exit code 0 if nothing is damaged; otherwise 1, with the place of the damage. */
+@Command(
+    name = "verify",
+    description = "Checks every byte of a log. Exit code 0 if nothing is damaged (a torn tail, never reported " +
+        "durable, is not damage), 1 if something is, and says where.")
+final class WalVerifyCommand implements Callable<Integer>
+{
+    @Parameters(index = "0", paramLabel = "DIR", description = "Data directory.")
+    private Path directory;
+
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private WalPolicy policy;
+
+    @Override
+    public Integer call()
+    {
+        final WalReport report = WalReader.inspect(directory);
+        if (report.segments().isEmpty())
+        {
+            throw new IllegalStateException(directory + " holds no log");
+        }
+        output.explain();
+        WalText.faults(report, System.out);
+        policy.rehearse(directory, report, System.out);
+        output.print((report.isSound() ? "sound: " : "damaged: ") + report.segments().size() +
+            " segments, entries " + WalText.entries(report), WalText.values(report));
+        return report.isSound() ? 0 : 1;
+    }
+}

@@ -1,0 +1,2 @@
+/** Counts, keeps and prints errors and events for an operator. */
+package io.ukehi.internal.events;

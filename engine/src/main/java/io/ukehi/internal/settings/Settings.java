@@ -1,0 +1,130 @@
+package io.ukehi.internal.settings;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.agrona.BitUtil;
+
+/**
+ * The values of settings: from the program, or else from system properties, the environment or the default. Wrong ones
+ * are collected, so that one message can report them all.
+ */
+public final class Settings
+{
+    private final SettingList declared;
+    /** By identity, because the first hash of a record takes a command 10 ms. */
+    private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
+    private final Map<Setting<?>, String> unreadable = new IdentityHashMap<>();
+
+    /**
+     * Reads system properties first.
+     *
+     * @param environment what to look into where there is no property: {@link System#getenv()}.
+     */
+    public Settings(final SettingList declared, final Map<String, String> environment)
+    {
+        checkJvm();
+        this.declared = declared;
+        for (final Setting<?> setting : declared)
+        {
+            final String name = setting.property();
+            final String text = System.getProperty(name, environment.get(environmentName(name)));
+            if (null != text)
+            {
+                read(setting, text.trim());
+            }
+        }
+    }
+
+    /** Without this check Agrona fails with a bare error. Every node and every client begins with its settings. */
+    public static void checkJvm()
+    {
+        final Module agrona = BitUtil.class.getModule();
+        if (!Object.class.getModule().isExported("jdk.internal.misc", agrona))
+        {
+            throw new IllegalStateException("Agrona's buffers need an option of the JVM. Start it with " +
+                "--add-opens=java.base/jdk.internal.misc=" + (agrona.isNamed() ? agrona.getName() : "ALL-UNNAMED"));
+        }
+    }
+
+    /** Name of the environment variable of a property: {@code ukehi.group.id} is UKEHI_GROUP_ID. */
+    public static String environmentName(final String property)
+    {
+        return property.replace('.', '_').toUpperCase(Locale.ROOT);
+    }
+
+    private void read(final Setting<?> setting, final String text)
+    {
+        try
+        {
+            values.put(setting, setting.reader().apply(text));
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            unreadable.put(setting, text);
+        }
+    }
+
+    /** Whether the value is not the default. */
+    public boolean isSet(final Setting<?> setting)
+    {
+        return null != values.get(setting);
+    }
+
+    @SuppressWarnings("unchecked")
+    public <T> T get(final Setting<T> setting)
+    {
+        return (T)values.getOrDefault(setting, setting.fallback());
+    }
+
+    /** A number whose range is that of an int. */
+    public int intOf(final Setting<Long> setting)
+    {
+        return get(setting).intValue();
+    }
+
+    /** Sets a value for the program. It replaces that of the property, even if that is unreadable. */
+    public <T> void set(final Setting<T> setting, final T value)
+    {
+        values.put(setting, value);
+        unreadable.remove(setting);
+    }
+
+    /** Adds an error if an object is missing that only a program can give. */
+    public static void checkGiven(final Object object, final String name, final List<String> problems)
+    {
+        if (null == object)
+        {
+            problems.add(name + " = null: must be set by the program");
+        }
+    }
+
+    /** Checks each value by itself, and returns the errors as a new list to which the caller may add. */
+    public List<String> problems()
+    {
+        final List<String> problems = new ArrayList<>();
+        declared.forEach(setting -> checkRange(setting, problems));
+        return problems;
+    }
+
+    private <T> void checkRange(final Setting<T> setting, final List<String> problems)
+    {
+        check(!unreadable.containsKey(setting) && setting.isRight().test(get(setting)),
+            setting, setting.values(), problems);
+    }
+
+    /** Adds an error if a rule about this setting does not hold, unless the setting has one already. */
+    public <T> void check(
+        final boolean holds, final Setting<T> setting, final String right, final List<String> problems)
+    {
+        final String start = setting.property() + " = ";
+        if (!holds && problems.stream().noneMatch(problem -> problem.startsWith(start)))
+        {
+            final String text = unreadable.get(setting);
+            problems.add(start + (null == text ? setting.printer().apply(get(setting)) : "'" + text + "'") +
+                ": must be " + right);
+        }
+    }
+}

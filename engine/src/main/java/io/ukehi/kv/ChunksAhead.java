@@ -1,0 +1,62 @@
+package io.ukehi.kv;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.function.IntFunction;
+
+/**
+ * Allocates direct memory in equal chunks, each in advance. The JVM clears new memory, which touches each page for the
+ * first time. For 2 MiB that takes 0.3 ms, and on some virtual machines 10 ms. So while a chunk is being filled,
+ * another thread prepares the next one. If it is late, or has found no memory, the caller allocates.
+ */
+final class ChunksAhead implements IntFunction<ByteBuffer>
+{
+    private FutureTask<ByteBuffer> next;
+    private int nextLength;
+
+    @Override
+    public ByteBuffer apply(final int length)
+    {
+        final ByteBuffer prepared = null == next || nextLength != length ? null : takeNext();
+        final ByteBuffer chunk = null == prepared ? ByteBuffer.allocateDirect(length) : prepared;
+        nextLength = length;
+        next = new FutureTask<>(() -> ByteBuffer.allocateDirect(length));
+        ForkJoinPool.commonPool().execute(next);
+        return chunk;
+    }
+
+    /** Null if there was no memory. */
+    private ByteBuffer takeNext()
+    {
+        // Does nothing if the other thread has begun.
+        next.run();
+        boolean isInterrupted = false;
+        try
+        {
+            while (true)
+            {
+                try
+                {
+                    return next.get();
+                }
+                catch (final InterruptedException ignore)
+                {
+                    isInterrupted = true;
+                }
+            }
+        }
+        catch (final ExecutionException ignore)
+        {
+            return null;
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher says nothing when the training fails, so it would go unnoticed. */
+@Tag("process")
+class AotTrainingTest
+{
+    @Test
+    void shouldKeepToItselfWhenTheEnvironmentNamesAnotherCluster(@TempDir final Path directory) throws Exception
+    {
+        final Path own = Files.createDirectory(directory.resolve("own"));
+        final Path foreign = directory.resolve("foreign");
+        final Path output = directory.resolve("output");
+        final ProcessBuilder builder = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+            AotTraining.class.getName(), own.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+        builder.environment().put("UKEHI_DATA_DIR", foreign.toString());
+        final DatagramSocket silent = new DatagramSocket(0, InetAddress.getByName("localhost"));
+        builder.environment().put("UKEHI_CLIENT_ENDPOINTS", "1=localhost:" + silent.getLocalPort());
+        final Process process = builder.start();
+        try (silent)
+        {
+            assertTrue(process.waitFor(40, TimeUnit.SECONDS));
+            assertEquals(0, process.exitValue(), Files.readString(output));
+            assertTrue(Files.isDirectory(own.resolve("node-1")));
+            assertTrue(Files.notExists(foreign));
+        }
+        finally
+        {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the page about backups tells an operator to do brings the data back. */
+@Tag("aeron")
+@Timeout(120)
+class BackupPageTest
+{
+    private final int[] ports = FreePorts.draw(6);
+    private final UkehiNode[] nodes = new UkehiNode[3];
+
+    @TempDir
+    private Path root;
+
+    private String member(final int id)
+    {
+        return id + "=localhost:" + ports[id - 1] + ":" + ports[id + 2];
+    }
+
+    private String endpoint(final int id)
+    {
+        return id + "=localhost:" + ports[id + 2];
+    }
+
+    private void launch(final int id, final Path directory)
+    {
+        nodes[id - 1] = UkehiNode.launch(new NodeContext()
+            .memberId(id)
+            .members(member(1) + "," + member(2) + "," + member(3))
+            .dataDirectoryName(directory.toString())
+            .segmentLength(2 * 1024 * 1024)
+            .stateMachine(new KvStateMachine()));
+    }
+
+    private static void copy(final Path from, final Path to) throws IOException
+    {
+        final List<Path> files;
+        try (Stream<Path> all = Files.walk(from))
+        {
+            files = all.toList();
+        }
+        for (final Path file : files)
+        {
+            Files.copy(file, to.resolve(from.relativize(file).toString()));
+        }
+    }
+
+    @Test
+    void shouldRestoreAClusterFromTheDirectoryOfOneMember() throws Exception
+    {
+        final Path backup = root.resolve("backup");
+        final String endpoints = endpoint(1) + "," + endpoint(2) + "," + endpoint(3);
+        try
+        {
+            for (int id = 1; id <= 3; id++)
+            {
+                launch(id, root.resolve("node-" + id));
+            }
+            assertEquals(0, RootCommand.run("put", "greeting", "hello", "-e", endpoints, "--timeout", "30"));
+            assertEquals(0, RootCommand.run("snapshot", "3", "-e", endpoints, "--timeout", "30"));
+            nodes[2].close();
+            copy(root.resolve("node-3"), backup);
+            assertEquals(0, RootCommand.run("wal", "verify", backup.toString()));
+            assertEquals(0, RootCommand.run("put", "greeting", "a mistake", "-e", endpoints, "--timeout", "30"));
+            CloseHelper.closeAll(nodes);
+
+            assertEquals(0, RootCommand.run("recover-quorum", "--alone", "--yes", backup.toString()));
+            launch(3, backup);
+            try (UkehiClient client = UkehiClient.connect(
+                new ClientContext().embeddedDriver(true).endpoints(endpoint(3))))
+            {
+                assertEquals("hello", new KvClient(client).get("greeting"));
+            }
+        }
+        finally
+        {
+            CloseHelper.closeAll(nodes);
+        }
+    }
+}

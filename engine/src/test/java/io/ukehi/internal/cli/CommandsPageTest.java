@@ -1,0 +1,194 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.example.Manual;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.kv.KvCodec;
+import io.ukehi.kv.KvTransaction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Every command line that the manual shows is one that {@code ukehi} understands. */
+class CommandsPageTest
+{
+    private static final Pattern INLINE = Pattern.compile("`(?:\\./)?ukehi ([a-z][^`]*)`");
+
+    /** The launcher runs these two from jars of their own; their options are looked up in the sources. */
+    private static final Set<String> OTHERS = Set.of("bench", "simulate");
+
+    private static CommandLine commandLine()
+    {
+        return RootCommand.commandLine().setExpandAtFiles(false).setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
+    @Test
+    void shouldParseEveryCommandLineOfABlock()
+    {
+        final List<String> wrong = new ArrayList<>();
+        int count = 0;
+        for (final String page : Manual.pages().values())
+        {
+            for (final String command : Manual.commands(page))
+            {
+                count++;
+                parse(command, wrong);
+            }
+        }
+        assertEquals(List.of(), wrong);
+        assertTrue(count > 25, "the manual has commands");
+    }
+
+    private static void parse(final String line, final List<String> wrong)
+    {
+        final String[] words = Manual.words(line);
+        if (OTHERS.contains(words[0]))
+        {
+            checkOptions(words, wrong);
+            return;
+        }
+        try
+        {
+            commandLine().parseArgs(words);
+        }
+        catch (final CommandLine.ParameterException ex)
+        {
+            wrong.add(line + ": " + ex.getMessage());
+        }
+    }
+
+    /** In a sentence a command may lack arguments, or have names in capitals for them. */
+    @Test
+    void shouldKnowEveryCommandAndOptionOfASentence()
+    {
+        final List<String> wrong = new ArrayList<>();
+        for (final String page : Manual.pages().values())
+        {
+            final Matcher inline = INLINE.matcher(page.replaceAll("(?ms)^```.*?^```", ""));
+            while (inline.find())
+            {
+                checkOptions(Manual.words(inline.group(1)), wrong);
+            }
+        }
+        assertEquals(List.of(), wrong);
+    }
+
+    private static void checkOptions(final String[] words, final List<String> wrong)
+    {
+        CommandLine command = commandLine();
+        final boolean isOther = OTHERS.contains(words[0]);
+        if (!isOther && !command.getSubcommands().containsKey(words[0]))
+        {
+            wrong.add("there is no command " + words[0]);
+            return;
+        }
+        for (final String word : words)
+        {
+            if ("--".equals(word))
+            {
+                return;
+            }
+            final boolean isKnown = isOther ? othersOptions().contains('"' + word + '"') :
+                command.getCommandSpec().optionsMap().containsKey(word);
+            if (word.startsWith("-") && !isKnown && !"--help".equals(word))
+            {
+                wrong.add(String.join(" ", words) + ": " + word);
+            }
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+    }
+
+    private static String othersOptions()
+    {
+        final Path benchmarks = Manual.ROOT.resolve("benchmarks/src/main/java/io/ukehi/benchmarks/cluster");
+        try (Stream<Path> files = Files.walk(benchmarks))
+        {
+            return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)
+                .collect(Collectors.joining()) +
+                // "bench load" shares its options with "load".
+                commandLine().getSubcommands().get("load").getCommandSpec().optionsMap().keySet().stream()
+                    .collect(Collectors.joining("\"\"", "\"", "\"")) +
+                Manual.read(Manual.ROOT.resolve("engine/src/test/java/io/ukehi/sim/Simulate.java"));
+        }
+        catch (final IOException ex)
+        {
+            throw new AssertionError(ex);
+        }
+    }
+
+    @Test
+    void shouldListEveryCommand()
+    {
+        final Set<String> commands = new TreeSet<>(commandLine().getSubcommands().keySet());
+        commands.addAll(OTHERS);
+        commands.remove("help");
+        assertEquals(commands, Manual.rows(Manual.page("commands.md")).stream().map(List::getFirst)
+            .filter(text -> text.startsWith("ukehi ")).map(text -> text.split(" ")[1])
+            .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Test
+    void shouldNameTheCommandsThatEndWithTheCodeForUnknown()
+    {
+        final String row = Manual.section(Manual.page("commands.md"), "Exit codes").lines()
+            .filter(line -> line.startsWith("| " + ClusterOptions.EXIT_UNKNOWN + " |")).findFirst().orElseThrow();
+        commandLine().getSubcommands().forEach((name, command) ->
+        {
+            final String word = "`" + name + "`";
+            assertEquals(ClusterOptions.EXIT_UNKNOWN == command.getCommandSpec().exitCodeOnExecutionException(),
+                row.substring(0, row.indexOf(':')).contains(word), name);
+            assertEquals(String.join(" ", command.getCommandSpec().usageMessage().description()).contains(" 4 if "),
+                row.contains(word), name);
+        });
+    }
+
+    @Test
+    void shouldNameTheLimitsOfTheStore()
+    {
+        for (final long limit : new long[]{KvCodec.MAX_KEY_LENGTH, KvCodec.MAX_VALUE_LENGTH, KvTransaction.MAX_COUNT,
+            TimeUnit.NANOSECONDS.toDays(KvTransaction.MAX_TTL_NS), TimeUnit.NANOSECONDS.toHours(KvCodec.MAX_LEASE_NS)})
+        {
+            assertTrue(Manual.page("commands.md").contains(String.format(Locale.ROOT, " %,d", limit)), "" + limit);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deploy.md", "monitoring.md", "backup.md", "upgrade.md", "troubleshooting.md"})
+    void shouldShowOperatorsOnlyWhatThePackageHas(final String name)
+    {
+        final String page = Manual.page(name);
+        assertEquals(List.of(), found("\\./ukehi |src/main/|ukehi (bench|simulate)", page));
+        for (final String file : found("(?<=conf/)[\\w.-]+|[\\w-]+\\.(yml|yaml|json)", page))
+        {
+            assertTrue(Files.exists(Manual.ROOT.resolve("src/main/dist").resolve(file)), file);
+        }
+        final String layout = Manual.read(Manual.ROOT.resolve("src/packages/pom.xml")) +
+            Manual.read(Manual.ROOT.resolve("src/main/dist/ukehi.service")) +
+            Manual.read(Manual.ROOT.resolve("src/packages/deb/postinst"));
+        for (final String directory : found("/(etc|usr|var)/([a-z]+/)*ukehi\\b", page))
+        {
+            assertTrue(layout.contains(directory), directory);
+        }
+    }
+
+    private static List<String> found(final String pattern, final String page)
+    {
+        return Pattern.compile(pattern).matcher(page).results().map(result -> result.group()).toList();
+    }
+}

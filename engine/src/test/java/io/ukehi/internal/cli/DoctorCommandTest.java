@@ -1,0 +1,102 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.cli.trial.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ukehi doctor} on this machine, which has faults where a test makes them. */
+class DoctorCommandTest
+{
+    private final int[] ports = FreePorts.draw(4);
+
+    @TempDir
+    private Path directory;
+
+    private String run(final int expectedCode, final String members, final Path data) throws IOException
+    {
+        final Path config = directory.resolve("node.properties");
+        Files.writeString(config, "ukehi.member.id=1\nukehi.members=" + members + "\nukehi.data.dir=" + data + "\n" +
+            "ukehi.segment.length=4m\n");
+        final ByteArrayOutputStream output = new ByteArrayOutputStream();
+        final PrintStream out = System.out;
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        try
+        {
+            final int code = RootCommand.run("doctor", "--config", config.toString());
+            assertEquals(expectedCode, code, output.toString(StandardCharsets.UTF_8));
+        }
+        finally
+        {
+            System.setOut(out);
+        }
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    private String self()
+    {
+        return "1=localhost:" + ports[0] + ":" + ports[1];
+    }
+
+    @Test
+    void shouldFindNothingWrongWhereAMemberWouldRun() throws IOException
+    {
+        final String text = run(0, self(), directory.resolve("data/node"));
+        assertTrue(text.contains("ok       UDP port " + ports[1] + ": free"), text);
+        assertTrue(text.contains("a write is durable after") || text.contains("is memory"), text);
+        try (Stream<Path> files = Files.list(directory))
+        {
+            assertEquals(1, files.count(), "it leaves nothing behind");
+        }
+    }
+
+    @Test
+    void shouldMeasureTheRoundTripToAMemberThatDoesNotRunYet() throws IOException
+    {
+        final String text = run(0, self() + ",2=localhost:" + ports[2] + ":" + ports[3], directory);
+        assertTrue(text.matches("(?s).*round trip to member 2: [0-9.]+ ms.*socket buffers: .* KiB.*"), text);
+    }
+
+    @Test
+    void shouldNameATakenPort() throws IOException
+    {
+        try (DatagramSocket other = new DatagramSocket(ports[0], InetAddress.getByName("localhost")))
+        {
+            final String text = run(1, self(), directory);
+            assertTrue(text.contains("problem  UDP port " + other.getLocalPort() + ": cannot be used"), text);
+        }
+    }
+
+    @Test
+    void shouldNameAddressesThatLeadNowhere() throws IOException
+    {
+        // Reserved for documentation: no machine has it.
+        final String foreign = run(1, "1=192.0.2.1:9001:9101", directory);
+        assertTrue(foreign.contains("192.0.2.1 is 192.0.2.1, which is no address of this machine"), foreign);
+        final String hidden = run(1, self() + ",2=192.0.2.1:9001:9101", directory);
+        assertTrue(hidden.contains("where other machines cannot reach it"), hidden);
+        assertFalse(hidden.contains("round trip"), "nothing is sent while an address is wrong");
+        final String unknown = run(1, self() + ",2=host.invalid:9001:9101", directory);
+        assertTrue(unknown.contains("does not know host.invalid, the name of member 2"), unknown);
+    }
+
+    @Test
+    void shouldNameADataDirectoryThatCannotBe() throws IOException
+    {
+        final Path file = Files.createFile(directory.resolve("file"));
+        final String text = run(1, self(), file.resolve("data"));
+        assertTrue(text.contains("problem  data directory: this user cannot write to " + file), text);
+    }
+}

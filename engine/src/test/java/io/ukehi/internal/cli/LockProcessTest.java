@@ -1,0 +1,134 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.cli.UkehiTool;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ukehi lock} as a process that somebody ends: what it runs, and has started itself, does not outlive it. */
+@Tag("process")
+@Timeout(120)
+@EnabledOnOs(OS.LINUX)
+class LockProcessTest
+{
+    @TempDir
+    private Path directory;
+
+    private UkehiNode node;
+    private String endpoints;
+    private Process process;
+
+    @BeforeEach
+    void start() throws Exception
+    {
+        final int[] ports = FreePorts.draw(2);
+        endpoints = "1=localhost:" + ports[1];
+        node = UkehiNode.launch(new NodeContext()
+            .memberId(1)
+            .members("1=localhost:" + ports[0] + ":" + ports[1])
+            .segmentLength(2 * 1024 * 1024)
+            .dataDirectoryName(directory.resolve("node").toString())
+            .stateMachine(new KvStateMachine()));
+        // A shell that does not replace itself by what it runs.
+        final List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(argument -> argument.startsWith("--add-opens")).forEach(command::add);
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
+            UkehiTool.class.getName(), "lock", "-e", endpoints, "--timeout", "60", "--lease", "60", "venue", "--",
+            "sh", "-c", "sleep 600 & echo $! > " + pidFile() + "; wait; echo ended"));
+        process = new ProcessBuilder(command).redirectErrorStream(true)
+            .redirectOutput(directory.resolve("output").toFile()).start();
+        await(() -> Files.exists(pidFile()) && pidFile().toFile().length() > 1);
+    }
+
+    private Path pidFile()
+    {
+        return directory.resolve("pid");
+    }
+
+    @AfterEach
+    void stop()
+    {
+        process.destroyForcibly();
+        node.close();
+    }
+
+    private static void await(final BooleanSupplier condition) throws InterruptedException
+    {
+        while (!condition.getAsBoolean())
+        {
+            Thread.sleep(20);
+        }
+    }
+
+    /** What the command has started: its directory in /proc. */
+    private Path worker() throws IOException, InterruptedException
+    {
+        final Path worker = Path.of("/proc", Files.readString(pidFile()).strip());
+        // A process has no command line for a moment while it starts its program.
+        await(() -> isRunning(worker));
+        return worker;
+    }
+
+    /** A process that has ended has no command line, also while nobody has asked yet how it ended. */
+    private static boolean isRunning(final Path process)
+    {
+        try
+        {
+            return Files.readAllBytes(process.resolve("cmdline")).length > 0;
+        }
+        catch (final IOException ignore)
+        {
+            // Gone.
+            return false;
+        }
+    }
+
+    @Test
+    void shouldEndItsCommandAndGiveTheLockBackWhenItIsAskedToEnd() throws Exception
+    {
+        final Path worker = worker();
+        process.destroy();
+        assertTrue(process.waitFor(60, TimeUnit.SECONDS));
+        assertEquals(143, process.exitValue(), Files.readString(directory.resolve("output")));
+        assertFalse(isRunning(worker));
+        try (UkehiClient client = UkehiClient.connect(
+            new ClientContext().embeddedDriver(true).endpoints(endpoints)))
+        {
+            assertTrue(null != new KvClient(client).acquire("venue", 1_000_000), "the lock is free at once");
+        }
+    }
+
+    @Test
+    void shouldTakeItsCommandWithItWhenItIsKilled() throws Exception
+    {
+        final Path worker = worker();
+        process.destroyForcibly().waitFor();
+        await(() -> !isRunning(worker));
+    }
+}

@@ -1,0 +1,175 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.MemberStatus;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ukehi get} where nobody leads, and what it leaves in the log where somebody does. */
+@Tag("aeron")
+@Timeout(120)
+class StaleReadTest
+{
+    private final int[] ports = FreePorts.draw(6);
+    private final UkehiNode[] nodes = new UkehiNode[3];
+    private String printed;
+    private String complaint;
+
+    @TempDir
+    private Path directory;
+
+    private String endpoint(final int id)
+    {
+        return id + "=localhost:" + ports[id + 2];
+    }
+
+    private void launch(final int id)
+    {
+        final StringBuilder members = new StringBuilder();
+        for (int i = 1; i <= 3; i++)
+        {
+            members.append(1 == i ? "" : ",").append(i).append("=localhost:").append(ports[i - 1]).append(':')
+                .append(ports[i + 2]);
+        }
+        nodes[id - 1] = UkehiNode.launch(new NodeContext()
+            .memberId(id)
+            .members(members.toString())
+            .dataDirectoryName(directory.resolve("node-" + id).toString())
+            .segmentLength(2 * 1024 * 1024)
+            .stateMachine(new KvStateMachine()));
+    }
+
+    private int run(final String... args)
+    {
+        final PrintStream out = System.out;
+        final PrintStream err = System.err;
+        final ByteArrayOutputStream output = new ByteArrayOutputStream();
+        final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
+        try
+        {
+            return RootCommand.run(args);
+        }
+        finally
+        {
+            System.setOut(out);
+            System.setErr(err);
+            printed = output.toString(StandardCharsets.UTF_8);
+            complaint = errors.toString(StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Asks member 3 alone. */
+    private int getStale(final String... more)
+    {
+        final List<String> args = new ArrayList<>(List.of("get", "key", "--consistency", "stale", "-e", endpoint(3)));
+        args.addAll(List.of(more));
+        return run(args.toArray(new String[0]));
+    }
+
+    /** Of member 3, once nothing is appended to its log any more. */
+    private MemberStatus settled() throws InterruptedException
+    {
+        MemberStatus before;
+        MemberStatus last = status(3);
+        do
+        {
+            before = last;
+            Thread.sleep(500);
+            last = status(3);
+        }
+        while (last.lastIndex() != before.lastIndex() || last.term() != before.term());
+        return last;
+    }
+
+    private MemberStatus status(final int id)
+    {
+        try (UkehiClient client = UkehiClient.openForQueries(
+            new ClientContext().embeddedDriver(true).endpoints(endpoint(id))))
+        {
+            return client.status(id, TimeUnit.SECONDS.toNanos(20));
+        }
+    }
+
+    @Test
+    void shouldNotTakeAnEmptyStateForAMissingValueWhenAMemberKnowsNothingYet() throws Exception
+    {
+        launch(3);
+        try
+        {
+            assertEquals(-1, status(3).leaderId());
+            assertEquals(4, getStale("--timeout", "30"));
+            assertTrue(complaint.contains("member 3 does not know"), complaint);
+        }
+        finally
+        {
+            nodes[2].close();
+        }
+    }
+
+    @Test
+    void shouldReadFromAMemberAloneWhenNoLeaderCanBeElected() throws Exception
+    {
+        for (int i = 1; i <= 3; i++)
+        {
+            launch(i);
+        }
+        final String all = endpoint(1) + "," + endpoint(2) + "," + endpoint(3);
+        try
+        {
+            assertEquals(0, run("put", "key", "value", "-e", all, "--timeout", "30"), complaint);
+            MemberStatus before;
+            MemberStatus after = settled();
+            do
+            {
+                before = after;
+                assertEquals(0, run("get", "key", "-e", all, "--timeout", "30"), complaint);
+                assertEquals(0, getStale("--timeout", "30"), complaint);
+                assertEquals("value", printed.strip());
+                after = settled();
+            }
+            // A leader that is elected meanwhile appends an entry of its own.
+            while (before.term() != after.term());
+            assertEquals(before.lastIndex(), after.lastIndex(), "reads leave nothing in the log");
+
+            nodes[0].close();
+            nodes[1].close();
+            while (NodeRole.LEADER == nodes[2].role() || nodes[2].leaderId() > 0)
+            {
+                Thread.sleep(10);
+            }
+            assertEquals(0, getStale("--timeout", "30"), complaint);
+            assertEquals("value", printed.strip());
+            assertTrue(complaint.contains("no leader"), complaint);
+            assertEquals(0, getStale("--max-lag", "any"), complaint);
+            assertEquals("value", printed.strip());
+            assertEquals(4, getStale("--max-lag", "1s", "--timeout", "2"), "a bound that was asked for holds");
+        }
+        finally
+        {
+            for (final UkehiNode node : nodes)
+            {
+                node.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.ukehi.internal.os;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.fencing.OtherProcess;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Only one owner can have a lock, also if a second user in the same process tries to get it. */
+class LockedFileTest
+{
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldKeepOtherProcessesOutWhenASecondUserOfThisOneWasRefused() throws Exception
+    {
+        final Path path = directory.resolve("lock");
+        final Path link = Files.createSymbolicLink(directory.resolve("link"), directory);
+        try (LockedFile held = LockedFile.create(path))
+        {
+            assertNotNull(held);
+            assertNull(LockedFile.create(path));
+            assertNull(LockedFile.open(path));
+            assertNull(LockedFile.open(link.resolve("lock")));
+            assertNull(LockedFile.open(directory.resolve("..").resolve(directory.getFileName()).resolve("lock")));
+            assertFalse(OtherProcess.canLock(path));
+        }
+        assertTrue(OtherProcess.canLock(path));
+    }
+
+    @Test
+    void shouldNotEndALockThatSomebodyElseInThisProcessHolds() throws Exception
+    {
+        final Path path = Files.createFile(directory.resolve("lock"));
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
+        {
+            assertNotNull(channel.lock());
+            assertNull(LockedFile.open(path));
+            assertFalse(OtherProcess.canLock(path));
+        }
+    }
+
+    @Test
+    void shouldBeFreeAgainWhenClosed() throws IOException
+    {
+        final Path path = directory.resolve("lock");
+        assertThrows(NoSuchFileException.class, () -> LockedFile.open(path));
+        final LockedFile first = LockedFile.create(path);
+        first.close();
+        try (LockedFile second = LockedFile.open(path))
+        {
+            // The first one's file is closed already: this must not free the second one's.
+            first.close();
+            assertNotNull(second);
+            assertNull(LockedFile.open(path));
+        }
+    }
+}

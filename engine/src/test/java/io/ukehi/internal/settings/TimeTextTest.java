@@ -1,0 +1,25 @@
+package io.ukehi.internal.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+
+/** A time on the command line. */
+class TimeTextTest
+{
+    @Test
+    void shouldReadTimesAsPeopleWriteThem()
+    {
+        assertEquals(100_000_000, TimeText.parse("--max-lag", "100ms"));
+        assertEquals(5_000_000_000L, TimeText.parse("--max-lag", " 5 S"));
+    }
+
+    @Test
+    void shouldAskForTheUnit()
+    {
+        assertEquals(
+            "--max-lag 5 has no unit: write 5ms or 5s",
+            assertThrows(IllegalArgumentException.class, () -> TimeText.parse("--max-lag", "5")).getMessage());
+    }
+}

@@ -1,0 +1,109 @@
+package io.ukehi.internal.shm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a killed process leaves in shared memory goes, and nothing else does. */
+class DriverDirectoryTest
+{
+    @TempDir
+    private Path memory;
+    private String aeron;
+
+    @BeforeEach
+    void beforeEach()
+    {
+        aeron = memory.resolve("aeron-me").toString();
+    }
+
+    /** Takes a directory, as a driver would, says its name, and lives until it is killed. */
+    static final class Owner
+    {
+        private Owner()
+        {
+        }
+
+        public static void main(final String[] args) throws IOException, InterruptedException
+        {
+            final DriverDirectory directory = DriverDirectory.open(args[0], 1);
+            Files.createDirectories(Path.of(directory.name(), "images"));
+            System.out.println(directory.name());
+            Thread.sleep(TimeUnit.MINUTES.toMillis(10));
+        }
+    }
+
+    private static Process start(final String name) throws IOException
+    {
+        return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+            "-cp", System.getProperty("java.class.path"), Owner.class.getName(), name)
+            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    }
+
+    private List<String> files() throws IOException
+    {
+        try (Stream<Path> files = Files.list(memory))
+        {
+            return files.map(path -> path.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void shouldRemoveWhatADeadProcessHasLeftAndNotWhatALivingOneHas() throws Exception
+    {
+        final String name = DriverDirectory.nameOf(aeron, "1-0-1");
+        final Process owner = start(name);
+        try
+        {
+            assertEquals(name, owner.inputReader().readLine());
+            // Of others: Aeron's own, another user's, and one of a version that made no lock.
+            for (final String other : List.of("aeron-me", "aeron-you-ukehi-1", "aeron-me-ukehi-1-0-2"))
+            {
+                Files.createDirectories(memory.resolve(other));
+            }
+            final List<String> before = files();
+
+            try (DriverDirectory second = DriverDirectory.open(name, 1))
+            {
+                assertEquals(name + ".2", second.name());
+                assertTrue(Files.exists(Path.of(name, "images")));
+            }
+            assertEquals(before, files());
+
+            owner.destroyForcibly().waitFor();
+            DriverDirectory.create(aeron, 1).close();
+            assertEquals(List.of("aeron-me", "aeron-me-ukehi-1-0-2", "aeron-you-ukehi-1"), files());
+        }
+        finally
+        {
+            owner.destroyForcibly();
+        }
+    }
+
+    @Test
+    void shouldKeepWhatThisProcessHas() throws IOException
+    {
+        try (DriverDirectory first = DriverDirectory.create(aeron, 1);
+            DriverDirectory second = DriverDirectory.create(aeron, 1))
+        {
+            assertNotEquals(first.name(), second.name());
+            Files.createDirectories(Path.of(first.name()));
+            DriverDirectory.removeDead(second.name());
+            assertTrue(Files.exists(Path.of(first.name())));
+            assertFalse(Files.exists(Path.of(second.name())), "the driver makes it");
+        }
+        assertEquals(List.of(), files());
+    }
+}
