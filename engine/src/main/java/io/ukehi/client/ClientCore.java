@@ -356,7 +356,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         pushes.identity(isLed ? leader.member().identity : 0);
         work += pushes.doWork(isLed ? stats.connects : 0, session.id(), nowNs);
         work += session.checkTimeouts(nowNs);
-        if (session.isReplaced() || session.isDrained(pushes, nowNs))
+        if (session.isGone() || session.isDrained(pushes, nowNs))
         {
             sayGoodbye(1);
             work += loseSession(nowNs);

@@ -33,16 +33,39 @@ final class Session
     private static final int MAX_WINDOW_LENGTH = 32 * 1024 * 1024;
     /** After so long without any reply, the client sends all unanswered commands again. */
     private static final long RESEND_NS = 1_000_000_000L;
-    /** The cluster's last sign of life of a session may be this much older than the client's last poll. */
-    private static final long MIN_MARGIN_NS = 1_000_000_000L;
 
     /** The default {@code ukehi.session.timeout}, for members that do not name theirs. */
     private static final long TIMEOUT_DEFAULT_NS = 10_000_000_000L;
 
-    /** How far the client is with closing a session in which commands have no reply. */
-    private enum Closing
+    /** What the client knows about its session. */
+    private enum State
     {
-        NO, DUE, SENT
+        /** It has none. */
+        NONE,
+
+        /** It has none, because the cluster has as many sessions as it may. */
+        REFUSED,
+
+        /** The program may send commands. */
+        OPEN,
+
+        /** As {@link #OPEN}, and the leader has just said so: a rare poll need not ask again before a command. */
+        CONFIRMED,
+
+        /** The cluster may have ended it. The client asks the leader before it sends a command. */
+        IN_DOUBT,
+
+        /** The client has given it up, because commands have no reply. It must send a Close. */
+        CLOSE_DUE,
+
+        /** It has sent the Close, and asks the leader whether the session is gone. */
+        CLOSE_SENT,
+
+        /** The session that the client has given up is gone. */
+        CLOSED,
+
+        /** The cluster has ended it, or is another cluster. */
+        ENDED
     }
 
     final ShutOuts shutOuts;
@@ -56,6 +79,7 @@ final class Session
     private final ClientStats stats;
     private final CommandWindow window;
     private final Confirmations confirmations;
+    private final Silences silences;
     private final CompiledApart sendMessage = new CompiledApart(this::sendMessage);
     private final long messageTimeoutNs;
     private final int maxOutstanding;
@@ -64,28 +88,14 @@ final class Session
     private long id = NONE;
     /** The id while the program may rely on the session, otherwise 0. Any thread reads it. */
     private volatile long ownedId = NONE;
-    private Closing closing = Closing.NO;
+    private State state = State.NONE;
     private long closeDueNs;
     /** When a reply came last, or no command was in flight. */
     private long answeredNs;
-    /** Whether the cluster may have ended the session. */
-    private boolean isInDoubt;
-    /** Whether the cluster has ended it, and has opened another one with the same client id; or is another one. */
-    private boolean isReplaced;
-    /** Whether the session was there when the client asked, and no command has come since. */
-    private boolean isConfirmed;
-    /** Whether the client was silent since it last asked, so that the answer says nothing about the present. */
-    private boolean isOutdated;
-    /** Whether a command was offered and not yet accepted. */
-    private boolean isCommandWaiting;
     private long timeoutNs = TIMEOUT_DEFAULT_NS;
-    private long polledNs;
-    /** Since when the session is open and the client is polled without a silence. */
-    private long readyNs;
     /** When the client last had a leader. */
     private long ledNs;
     private int windowLimit;
-    private boolean isRefused;
     /** Why the leader will not take the oldest command by itself; null if it has not said so. */
     private ReplyCode obstacle;
     private long openDueNs;
@@ -94,9 +104,8 @@ final class Session
     private int gatheredLength;
     /** Number after the highest one that was ever sent. */
     private long sentTo = 1;
-    private boolean hasProgressed;
-    /** Whether commands were in flight at the last poll. */
-    private boolean isInFlight;
+    /** Whether commands were in flight at the last poll, and no reply has come since. */
+    private boolean isAwaitingReply;
     /** When a reply came last, or the unanswered commands were sent again. */
     private long progressNs;
     /** Correlation id of the last command in the session before. Added to a command's number, it gives its own id. */
@@ -123,14 +132,14 @@ final class Session
         shutOuts = new ShutOuts(ctx);
         confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
-        polledNs = clock.nanoTime();
-        answeredNs = polledNs;
-        ledNs = polledNs;
+        answeredNs = clock.nanoTime();
+        ledNs = answeredNs;
+        silences = new Silences(answeredNs);
     }
 
     boolean isOpen()
     {
-        return NONE != id && !isInDoubt;
+        return State.OPEN == state || State.CONFIRMED == state;
     }
 
     /**
@@ -144,48 +153,47 @@ final class Session
         if (0 == window.size())
         {
             final long nowNs = clock.nanoTime();
-            if (noticeSilence(nowNs) && isOpen() && !isConfirmed)
+            if (silences.notice(nowNs, timeoutNs) && State.OPEN == state)
             {
                 askAgain(nowNs);
             }
         }
     }
 
-    private boolean noticeSilence(final long nowNs)
-    {
-        if (nowNs - polledNs < timeoutNs - Math.min(timeoutNs / 2, Math.max(timeoutNs / 10, MIN_MARGIN_NS)))
-        {
-            return false;
-        }
-        polledNs = nowNs;
-        readyNs = nowNs;
-        isOutdated = true;
-        return true;
-    }
-
     /** To be called before a command is offered. Only its first offer asks again, for the same reason. */
     void beforeOffer()
     {
         checkSilence();
-        if (isOutdated && !isCommandWaiting && 0 == window.size())
+        if (silences.isQuestionDue() && 0 == window.size())
         {
             askAgain(clock.nanoTime());
         }
-        isCommandWaiting = true;
+        silences.onOffer();
     }
 
     /** The next offer is the first of its command. */
     void onNewCommand()
     {
-        isCommandWaiting = false;
+        silences.onNewCommand();
     }
 
     /** The search also makes the client ignore an answer that has waited for it during the silence. */
     private void askAgain(final long nowNs)
     {
-        isOutdated = false;
-        isInDoubt = NONE != id;
+        silences.onAsked();
+        doubt();
         leader.search(leader.member(), nowNs);
+    }
+
+    private void doubt()
+    {
+        state = isOpen() ? State.IN_DOUBT : state;
+    }
+
+    /** The session is gone, if there was one. */
+    private void end()
+    {
+        state = isGivenUp() ? State.CLOSED : NONE == id ? state : State.ENDED;
     }
 
     /** After so long a silence the cluster ends the session. */
@@ -221,7 +229,7 @@ final class Session
     /** Whether the cluster has as many sessions as it may. */
     boolean isRefused()
     {
-        return isRefused;
+        return State.REFUSED == state;
     }
 
     /** Why the leader has refused a command until an operator acts; null if it has not, or one was committed since. */
@@ -239,20 +247,14 @@ final class Session
     /** Reports commands as unknown that have exceeded the message timeout. To be called in every poll. */
     int checkTimeouts(final long nowNs)
     {
-        // A command was in flight during the silence, or a listener took so long.
-        noticeSilence(nowNs);
-        polledNs = nowNs;
-        readyNs = isOpen() ? readyNs : nowNs;
-        // A command that could have been offered for so long was given up.
-        isCommandWaiting &= nowNs - readyNs < timeoutNs;
-        if (hasProgressed || !isInFlight)
+        silences.onPoll(nowNs, timeoutNs, isOpen());
+        if (!isAwaitingReply)
         {
-            hasProgressed = false;
             answeredNs = nowNs;
             progressNs = nowNs;
         }
-        isInFlight = window.size() > 0;
-        if (!isInFlight)
+        isAwaitingReply = window.size() > 0;
+        if (!isAwaitingReply)
         {
             return 0;
         }
@@ -262,13 +264,12 @@ final class Session
             stats.timeouts++;
             listeners.giveUp(baseId + sequence);
         }
-        if (Closing.NO == closing && hasUnknown() && nowNs - answeredNs >= timeoutNs)
+        if (!isGivenUp() && !isGone() && hasUnknown() && nowNs - answeredNs >= timeoutNs)
         {
             disown();
             stats.sessionsLost++;
-            closing = Closing.DUE;
+            state = State.CLOSE_DUE;
             closeDueNs = nowNs;
-            isInDoubt = true;
             giveUpAll();
         }
         else if (port.isReadOnly())
@@ -296,15 +297,15 @@ final class Session
      * Whether the cluster no longer has the session. Late replies to its commands may still come, so the next session
      * needs another client id.
      */
-    boolean isReplaced()
+    boolean isGone()
     {
-        return isReplaced;
+        return State.CLOSED == state || State.ENDED == state;
     }
 
-    /** Whether the client is closing the session, and has counted it as lost. */
+    /** Whether the client has closed the session or is closing it, and has counted it as lost. */
     boolean isGivenUp()
     {
-        return Closing.NO != closing;
+        return State.CLOSE_DUE == state || State.CLOSE_SENT == state || State.CLOSED == state;
     }
 
     /**
@@ -337,9 +338,8 @@ final class Session
         {
             return UkehiClient.BACK_PRESSURED;
         }
-        isConfirmed = false;
-        isOutdated = false;
-        isCommandWaiting = false;
+        state = State.CONFIRMED == state ? State.OPEN : state;
+        silences.onAccepted();
         final long sequence = window.next();
         window.add(id, buffer, offset, length);
         gatheredLength += recordLength;
@@ -361,7 +361,7 @@ final class Session
     /** Whether there is something to be sent. */
     boolean isDue()
     {
-        return Closing.NO == closing && 0 != window.due();
+        return !isGivenUp() && 0 != window.due();
     }
 
     /** With a leader: sends due commands, as many in a message as fit into a datagram. Returns their number. */
@@ -408,16 +408,16 @@ final class Session
     int doWork(final long nowNs)
     {
         ledNs = nowNs;
-        if (Closing.DUE == closing)
+        if (State.CLOSE_DUE == state)
         {
             return close(nowNs);
         }
         if (!isOpen())
         {
-            if (Closing.SENT == closing && port.isReadOnly())
+            if (State.CLOSE_SENT == state && port.isReadOnly())
             {
                 // No member would answer the request for a session, and none takes this client's commands.
-                isReplaced = true;
+                end();
                 return 1;
             }
             if (nowNs - openDueNs < 0 || shutOuts.isBackingOff(nowNs))
@@ -447,7 +447,7 @@ final class Session
         {
             return 0;
         }
-        closing = Closing.SENT;
+        state = State.CLOSE_SENT;
         closeDueNs = nowNs + RESEND_NS;
         requests.close(leader.member());
         leader.member().isOpen = false;
@@ -459,14 +459,17 @@ final class Session
     void onOtherCluster()
     {
         disown();
-        isReplaced |= NONE != id;
+        end();
     }
 
     /** A leader was found, or elected again. Commands of an earlier term may be lost. */
     void onTermOfLeader(final long nowNs)
     {
-        // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
-        isInDoubt |= NONE != id && 0 == window.size() && nowNs - ledNs >= timeoutNs / 2;
+        if (0 == window.size() && nowNs - ledNs >= timeoutNs / 2)
+        {
+            // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
+            doubt();
+        }
         window.rewind();
         confirmations.onTermOfLeader(window.firstUnanswered() > 1);
         openDueNs = nowNs;
@@ -475,35 +478,47 @@ final class Session
     }
 
     /**
-     * The leader has answered the request for a session.
+     * The leader has answered the request for a session. The session must not be open.
      *
      * @return false if that member does not lead.
      */
     boolean onOpened(final SessionOpenedDecoder opened)
     {
         final short code = opened.codeRaw();
-        if (code == ConnectCode.OK.value() && opened.sessionId() > 0 && opened.window() > 0)
+        final boolean isOpened = code == ConnectCode.OK.value() && opened.sessionId() > 0 && opened.window() > 0;
+        final boolean isRefused = code == ConnectCode.SESSION_LIMIT.value();
+        if (NONE == id)
         {
-            isReplaced |= isInDoubt && opened.sessionId() != id;
-            if (isReplaced || Closing.NO != closing)
+            state = isRefused ? State.REFUSED : State.NONE;
+            if (isOpened)
             {
-                closing = Closing.NO == closing ? closing : Closing.DUE;
-                return true;
+                stats.sessions++;
+                open(opened, State.OPEN);
             }
-            stats.sessions += isInDoubt ? 0 : 1;
-            isConfirmed = isInDoubt;
-            isInDoubt = false;
-            id = opened.sessionId();
-            ownedId = shutOuts.isShutOut() ? NONE : id;
-            timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
-            windowLimit = Math.min(maxOutstanding, opened.window());
-            isRefused = false;
-            return true;
         }
-        isRefused = code == ConnectCode.SESSION_LIMIT.value();
-        // The leader refuses no client that still has a session.
-        isReplaced |= isRefused && isInDoubt;
-        return isRefused;
+        else if (isRefused || isOpened && opened.sessionId() != id)
+        {
+            // The leader refuses no client that still has a session.
+            end();
+        }
+        else if (isOpened && State.IN_DOUBT == state)
+        {
+            open(opened, State.CONFIRMED);
+        }
+        else if (isOpened && State.CLOSE_SENT == state)
+        {
+            state = State.CLOSE_DUE;
+        }
+        return isOpened || isRefused;
+    }
+
+    private void open(final SessionOpenedDecoder opened, final State newState)
+    {
+        state = newState;
+        id = opened.sessionId();
+        ownedId = shutOuts.isShutOut() ? NONE : id;
+        timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
+        windowLimit = Math.min(maxOutstanding, opened.window());
     }
 
     /**
@@ -528,7 +543,7 @@ final class Session
             {
                 if (window.remove(sequence))
                 {
-                    hasProgressed = true;
+                    isAwaitingReply = false;
                     obstacle = null;
                     shutOuts.onCommitted();
                     confirmations.onReply(length);
@@ -614,11 +629,7 @@ final class Session
     {
         shutOuts.onSessionEnd(stats.sessions, baseId, baseId + window.next() - 1, clock.nanoTime());
         id = NONE;
-        closing = Closing.NO;
-        isInDoubt = false;
-        isReplaced = false;
-        isConfirmed = false;
-        isRefused = false;
+        state = State.NONE;
         int ended = 0;
         for (long sequence = window.firstUnanswered(); sequence < window.next(); sequence++)
         {

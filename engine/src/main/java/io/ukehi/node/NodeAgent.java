@@ -57,16 +57,17 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final LongSupplier droppedDatagrams;
     private final EmbeddedCommands commands;
     private final EmbeddedRequests requests;
-    final ReplicaEvents events;
+    final NodeReplica member;
+    private final ReplicaEvents events;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
-    /** Questions of other threads. */
-    private final ManyToOneConcurrentLinkedQueue<Consumer<Replica>> visitors = new ManyToOneConcurrentLinkedQueue<>();
-    private Replica replica;
+    /** Short tasks of other threads. */
+    private final ManyToOneConcurrentLinkedQueue<Consumer<Replica>> tasks = new ManyToOneConcurrentLinkedQueue<>();
+    private final Replica replica;
+    private final NodeAdmin admin;
+    private final ClientService clients;
     private AeronPeers peers;
     private ClientGateway gateway;
-    private NodeAdmin admin;
-    private ClientService clients;
     private int maxCommandLength;
     private volatile Throwable failure;
     private boolean isInterrupted;
@@ -77,22 +78,34 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private long cycleCount;
     /** Whether the node sleeps, or slept, with nothing left to do. Written by the duty cycle. */
     private volatile boolean isResting;
-    private Runnable onBusy = () -> {};
+    private final Runnable onBusy;
     private final CompiledApart runDriver;
     private final CompiledApart readPeers = new CompiledApart(nowNs -> peers.poll(PEER_FRAGMENT_LIMIT));
-    private final CompiledApart readClients = new CompiledApart(nowNs -> clients.poll(nowNs));
+    private final CompiledApart readClients;
     private final CompiledApart serveProgram = new CompiledApart(this::serveProgram);
-    private final CompiledApart runReplica = new CompiledApart(nowNs -> replica.doWork());
+    private final CompiledApart runReplica;
     private final CompiledApart writePeers = new CompiledApart(nowNs -> peers.doWork(nowNs));
-    private final CompiledApart writeClients = new CompiledApart(nowNs -> clients.doWork(nowNs));
+    private final CompiledApart writeClients;
     private final CompiledApart report = new CompiledApart(nowNs -> report());
 
-    /** @param isTakingTurns whether other nodes run on this thread between two cycles. */
-    NodeAgent(final NodeParts parts, final String name, final boolean isTakingTurns, final ReplicaEvents events)
+    /**
+     * @param isTakingTurns whether other nodes run on this thread between two cycles.
+     * @param onBusy        called when the node has rested and has something to do again.
+     */
+    NodeAgent(
+        final NodeParts parts,
+        final NodeReplica member,
+        final String name,
+        final boolean isTakingTurns,
+        final Runnable onBusy)
     {
+        this.member = member;
         this.name = name;
         this.isTakingTurns = isTakingTurns;
-        this.events = events;
+        this.onBusy = onBusy;
+        events = member.events;
+        replica = member.replica;
+        admin = member.admin;
         driver = parts.driver;
         runDriver = new CompiledApart(driver::doWork);
         aeron = parts.aeron;
@@ -103,21 +116,17 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         droppedDatagrams = parts::droppedDatagramCount;
         commands = parts.commands;
         requests = parts.requests;
-    }
-
-    /** Sets the parts that need the agent themselves. */
-    void wire(final Replica newReplica, final NodeAdmin newAdmin)
-    {
-        admin = newAdmin;
-        replica = newReplica;
         peers = aeron.peers();
         gateway = aeron.gateway();
         clients = new ClientService(
             replica,
             aeron::gateway,
             aeron.memory.subscriberPool,
-            (operation, targetId, member, answer) -> admin.ask(operation, targetId, member, answer::accept),
+            (operation, targetId, address, answer) -> admin.ask(operation, targetId, address, answer::accept),
             errors::count);
+        readClients = new CompiledApart(clients::poll);
+        runReplica = new CompiledApart(nowNs -> replica.doWork());
+        writeClients = new CompiledApart(clients::doWork);
     }
 
     @Override
@@ -238,12 +247,12 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private int report()
     {
         updateCounters();
-        admitVisitors();
+        runTasks();
         return 0;
     }
 
     /** Time until the next deadline, in nanoseconds. The duty cycle sleeps next. */
-    long patienceNs(final long maxNs)
+    long sleepNs(final long maxNs)
     {
         final long nowNs = clock.nanoTime();
         if (replica.isQuiet())
@@ -264,12 +273,6 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         final Raft raft = replica.raft();
         final RaftLog log = replica.log();
         return log.lastIndex() > (Role.LEADER == raft.role() ? raft.commitIndex() : log.durableIndex());
-    }
-
-    /** Before the agent starts: called when the node has rested and has something to do again. */
-    void onBusy(final Runnable newListener)
-    {
-        onBusy = newListener;
     }
 
     /** Any thread: whether the node sleeps with nothing left to do. */
@@ -357,16 +360,16 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */
-    void visit(final Consumer<Replica> visitor)
+    void execute(final Consumer<Replica> task)
     {
-        visitors.offer(visitor);
+        tasks.offer(task);
     }
 
-    private void admitVisitors()
+    private void runTasks()
     {
-        for (Consumer<Replica> visitor = visitors.poll(); null != visitor; visitor = visitors.poll())
+        for (Consumer<Replica> task = tasks.poll(); null != task; task = tasks.poll())
         {
-            visitor.accept(replica);
+            task.accept(replica);
         }
     }
 

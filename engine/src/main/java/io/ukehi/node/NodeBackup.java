@@ -78,7 +78,7 @@ record NodeBackup(NodeContext context, NodeParts parts)
             return null;
         }
         final CompletableFuture<Found> answer = new CompletableFuture<>();
-        agent.visit(replica ->
+        agent.execute(replica ->
         {
             final Found found = look(replica, index);
             if (!answer.complete(found) && null != found.snapshot)

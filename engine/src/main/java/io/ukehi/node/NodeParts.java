@@ -13,17 +13,9 @@ import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.events.EventHistory;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.http.HttpEndpoint;
-import io.ukehi.internal.log.LogFlusher;
-import io.ukehi.internal.replica.MemberDirectory;
-import io.ukehi.internal.replica.Replica;
-import io.ukehi.internal.replica.StageProbe;
-import io.ukehi.internal.thread.HelperIdle;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
-import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.DropCounters;
-import io.ukehi.internal.transport.PeerAdapter;
-import io.ukehi.internal.transport.PeerPublisher;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -39,7 +31,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -50,11 +41,9 @@ import org.agrona.concurrent.SystemNanoClock;
  * The log comes first, since its recovery may take long and no peer may wait for a heartbeat meanwhile. Then come
  * Aeron, the ports and the agent, and last the threads.
  */
-final class NodeParts implements AutoCloseable, Closing.Closed
+final class NodeParts implements AutoCloseable, Shutdown.Target
 {
     private static final long CLOSE_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    /** Interval in which the snapshots' thread checks for a slow command: several times in an election timeout. */
-    private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /**
      * Longest sleep of the duty cycle. Work that depends on the clock may be late by this time: Aeron's heartbeats,
@@ -75,9 +64,6 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     /** How long close() waits for a callback. */
     private static final long CALLBACK_PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
 
-    /** A change of the members waits for an earlier one for this multiple of the longest election timeout. */
-    private static final int CHANGE_PATIENCE = 4;
-
     private final NodeContext context;
     private final ThreadLayout layout;
     final NanoClock clock = SystemNanoClock.INSTANCE;
@@ -97,13 +83,12 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     private final SharedDriver shared;
     /** Null with security off, and for all groups but the first, so that a datagram is counted once. */
     private DriverSecurity security;
-    private AgentRunner flusherRunner;
-    private AgentRunner snapshotRunner;
+    private HelperThreads helpers;
     private AgentRunner agentRunner;
     /** Null if the duty cycle has its own thread. */
     InvokedCycle invokedCycle;
     private NodeThread agentThread;
-    private final Closing closing;
+    private final Shutdown shutdown;
 
     /**
      * Prepares the parts. {@link #launch()} opens them.
@@ -131,7 +116,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
-        this.closing = new Closing("member " + context.memberId(), this, clock, CALLBACK_PATIENCE_NS);
+        this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_PATIENCE_NS);
     }
 
     /** The media driver may have got another directory than that in the settings. */
@@ -162,7 +147,9 @@ final class NodeParts implements AutoCloseable, Closing.Closed
                 null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
             open();
-            wire();
+            helpers = new HelperThreads(this, sleeper);
+            agent = new NodeAgent(this, new NodeReplica(context, this), context.threadName(),
+                layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);
             aeron.awaitListening();
             start();
         }
@@ -225,76 +212,11 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
     }
 
-    private void wire()
-    {
-        final ReplicaEvents listener = new ReplicaEvents(this, context.memberId());
-        agent = new NodeAgent(this, context.threadName(), layout.isWaiting() || context.useAgentInvoker(), listener);
-        final PeerPublisher publisher = new PeerPublisher(
-            storage.peerClusterId(), context.groupId(), context.memberId(), aeron);
-        final MemberDirectory directory = storage.directory;
-        final Replica replica = new Replica(
-            storage.raftConfig(), storage.log, directory.hardState(), directory.doubt(), publisher,
-            context.stateMachine(), context.replicaLimits(), listener)
-            .snapshots(storage.snapshots, context.snapshotPolicy());
-        final ClusterReporter reporter = new ClusterReporter(
-            context.memberId(), context.bootstrapTimeoutNs(), () -> replica.raft().clusterIdentity(),
-            text -> errors.onError(new ClusterException(text)));
-        replica.cluster(directory.cluster(), reporter);
-        if (0 == replica.raft().configurationIndex())
-        {
-            context.checkReachable();
-        }
-        if (!context.joining() && 1 == context.addresses().size())
-        {
-            reporter.onLoneSettings(replica.raft().configuration());
-        }
-        final PeerAdapter adapter = new PeerAdapter(
-            storage.peerClusterId(), context.groupId(), context.memberId(), new int[0], replica.raft(), drops)
-            .introductions((fromId, introduction) -> aeron.peers().onIntroduction(
-                fromId, introduction, replica.raft().onIntroduction(fromId, introduction)));
-        Stage.start(clock);
-        final StageProbe probe = Stage.isOn() ? new StageProbe(context.memberId(), replica) : null;
-        aeron.listen(adapter, (buffer, offset, length, header) ->
-        {
-            // A replica that replays its log does not take part yet.
-            if (!replica.isRecovering())
-            {
-                adapter.onFragment(buffer, offset, length, header);
-                if (Stage.isOn())
-                {
-                    probe.onPeerMessage();
-                }
-            }
-        }, replica.raft()::introduce);
-        final MemberLinks links = new MemberLinks(
-            aeron, errors, storage.overrides(replica.raft()), storage::forgetAddresses);
-        links.onConfiguration(replica.raft().configuration(), replica.raft().configurationIndex());
-        final NodeAdmin admin = new NodeAdmin(
-            context.memberId(), replica, links, CHANGE_PATIENCE * context.electionTimeoutMaxNs(), events, clock);
-        listener.wire(replica, admin);
-        agent.wire(replica, admin);
-    }
-
     private void start()
     {
-        final LogFlusher flusher = storage.log.flusher();
-        final HelperIdle flusherIdle = HelperIdle.ofFlusher(
-            flusher.isBatching(), flusher::pauseNs, HelperIdle.MIN_SLEEP_NS,
-            () -> helperSleepNs(HelperIdle.MAX_SLEEP_NS), flusher::isWaitedFor, sleeper::wake);
-        flusher.waker(flusherIdle::wake);
-        final HelperIdle snapshotsIdle = new HelperIdle(this::snapshotsSleepNs, () -> false, sleeper::wake);
-        agent.onBusy(() ->
-        {
-            flusherIdle.rouse();
-            snapshotsIdle.rouse();
-        });
-        flusherRunner = new AgentRunner(flusherIdle, errors, null, storage.log.flusher());
-        snapshotRunner = new AgentRunner(
-            snapshotsIdle, errors, null, new CompositeAgent(storage.snapshots.worker(), new CommandWatch(
-                "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
-                (text, index) -> errors.onError(new SlowCommandException(text, index)))));
-        new NodeThread(flusherRunner, agent.roleName() + "-flusher").start();
-        new NodeThread(snapshotRunner, agent.roleName() + "-snapshots").start();
+        helpers.start(agent.roleName(), new CommandWatch(
+            "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
+            (text, index) -> errors.onError(new SlowCommandException(text, index))));
         events.add(EventLine.Level.INFO, layout.text());
         if (0 == context.streamGroup())
         {
@@ -314,20 +236,6 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         }
     }
 
-    /**
-     * Longest sleep of the snapshots' thread, which also checks for slow commands. There are none while the node
-     * sleeps.
-     */
-    private long snapshotsSleepNs()
-    {
-        return helperSleepNs(sleeper.isAsleep() ? HelperIdle.MAX_SLEEP_NS : WATCH_INTERVAL_NS);
-    }
-
-    private long helperSleepNs(final long busyNs)
-    {
-        return agent.isResting() ? HelperIdle.LONG_SLEEP_NS : busyNs;
-    }
-
     IdleStrategy dutyCycleIdle()
     {
         final IdleStrategy named = context.idleStrategyName().newStrategy();
@@ -336,7 +244,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             return named;
         }
         final IdleStrategy sleeping =
-            driver.newIdle(MAX_SLEEP_NS, () -> agent.patienceNs(MAX_SLEEP_NS), () -> aeron.gateway().isBusy(), named);
+            driver.newIdle(MAX_SLEEP_NS, () -> agent.sleepNs(MAX_SLEEP_NS), () -> aeron.gateway().isBusy(), named);
         return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, () -> agent.isUnderWay(), clock) : sleeping;
     }
 
@@ -373,11 +281,11 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     @Override
     public void close()
     {
-        closing.close();
+        shutdown.close();
     }
 
     @Override
-    public void takeApart()
+    public void release()
     {
         handOver();
         if (null != invokedCycle)
@@ -399,8 +307,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
             CloseHelper.closeAll(errors, aeron::closeLinks, counters);
         }
         CloseHelper.closeAll(
-            errors, () -> HelperIdle.end(snapshotRunner), () -> HelperIdle.end(flusherRunner),
-            () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
+            errors, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
             null == shared ? security : null);
     }
 
@@ -416,7 +323,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
         final long beganNs = clock.nanoTime();
         // Only the duty cycle knows the round trips, and it may be stuck.
         final AtomicLong patienceNs = new AtomicLong(context.electionTimeoutMaxNs());
-        agent.visit(replica -> patienceNs.set(replica.raft().longestTimeoutNs()));
+        agent.execute(replica -> patienceNs.set(replica.raft().longestTimeoutNs()));
         while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
             clock.nanoTime() - beganNs < patienceNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
         {
@@ -425,7 +332,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     }
 
     @Override
-    public void help()
+    public void runPendingWork()
     {
         if (null != invokedCycle)
         {
@@ -453,7 +360,7 @@ final class NodeParts implements AutoCloseable, Closing.Closed
     }
 
     @Override
-    public void leave()
+    public void cleanUpOnExit()
     {
         driver.deleteDirectory();
     }

@@ -24,6 +24,7 @@ import org.agrona.DirectBuffer;
 final class ReplicaEvents extends ClientReplies
 {
     private final int memberId;
+    private final NodeReplica owner;
     private final NodeDriver driver;
     private final NodeCounters counters;
     private final ErrorLog errors;
@@ -33,10 +34,6 @@ final class ReplicaEvents extends ClientReplies
     private final LimitedReports failedQueries;
     private final LimitedReports skippedEntries;
     final RefusedMessages refusals;
-    /** The newest members in the log, committed or not. For any thread. */
-    volatile Configuration configuration = Configuration.NONE;
-    private Replica replica;
-    private NodeAdmin admin;
     /** Whether this node has known a leader since its start. */
     boolean hasKnownLeader;
     /** Messages and entries that no correct member sends or writes. */
@@ -44,10 +41,12 @@ final class ReplicaEvents extends ClientReplies
     /** Damaged entries that were repaired. */
     long repairCount;
 
-    ReplicaEvents(final NodeParts parts, final int memberId)
+    /** @param owner has the replica by the time that the first event comes. */
+    ReplicaEvents(final NodeParts parts, final int memberId, final NodeReplica owner)
     {
         super(parts.aeron::gateway);
         this.memberId = memberId;
+        this.owner = owner;
         driver = parts.driver;
         counters = parts.counters;
         errors = parts.errors;
@@ -59,19 +58,16 @@ final class ReplicaEvents extends ClientReplies
         refusals = new RefusedMessages(memberId, errors, parts.clock);
     }
 
-    /** Sets the parts that need this one themselves. */
-    void wire(final Replica newReplica, final NodeAdmin newAdmin)
+    @Override
+    protected Replica replica()
     {
-        wire(newReplica);
-        replica = newReplica;
-        admin = newAdmin;
-        configuration = replica.raft().configuration();
+        return owner.replica;
     }
 
     @Override
     public void onRecovered()
     {
-        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica.raft()).value());
+        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
         super.onRecovered();
     }
 
@@ -79,7 +75,7 @@ final class ReplicaEvents extends ClientReplies
     public void onRoleChange(final Role newRole, final long term, final int leaderId)
     {
         hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
-        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica.raft()).value());
+        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
         counters.set(NodeCounters.Kind.TERM, term);
         counters.set(NodeCounters.Kind.LEADER_ID, leaderId);
         super.onRoleChange(newRole, term, leaderId);
@@ -96,15 +92,14 @@ final class ReplicaEvents extends ClientReplies
     @Override
     public void onConfiguration(final Configuration newConfiguration, final long index)
     {
-        configuration = newConfiguration;
         events.add(EventLine.Level.INFO, "the voters are " + newConfiguration + " by entry " + index);
-        admin.onConfiguration(newConfiguration, index);
+        owner.onConfiguration(newConfiguration, index);
     }
 
     @Override
     public void onReconfigured(final Configuration target, final ReconfigurationOutcome outcome)
     {
-        admin.onReconfigured(outcome);
+        owner.admin.onReconfigured(outcome);
     }
 
     @Override
@@ -119,7 +114,7 @@ final class ReplicaEvents extends ClientReplies
     {
         errors.onError(new IllegalStateException("the states of members differ at index " + index +
             ": their state machines are of different versions or not deterministic, or memory is faulty." +
-            (replica.raft().digests().isDisputed() ? " No majority has one state: member " + memberId +
+            (replica().raft().digests().isDisputed() ? " No majority has one state: member " + memberId +
             " answers only stale queries until one has" : "")));
     }
 

@@ -213,7 +213,7 @@ final class ServedNode implements ServedMember
             return null;
         }
         final Report report = new Report(memberIds);
-        agent.visit(replica -> report.fill(counters, replica));
+        agent.execute(replica -> report.fill(counters, replica));
         parts.wake();
         return report.await(REPORT_TIMEOUT_NS) ? report : null;
     }
@@ -266,7 +266,7 @@ final class ServedNode implements ServedMember
     public List<Neighbour> neighbours() throws InterruptedException
     {
         final NodeAgent agent = parts.agent;
-        final Configuration members = null == agent ? Configuration.NONE : agent.events.configuration;
+        final Configuration members = null == agent ? Configuration.NONE : agent.member.configuration();
         final int[] ids = members.members();
         final Report report = report(ids);
         final List<Neighbour> neighbours = new ArrayList<>();
@@ -361,8 +361,8 @@ final class ServedNode implements ServedMember
         if (null != agent)
         {
             metrics.counters("ukehi_messages_refused", "Messages of members that break the consensus rules, by reason",
-                "reason", agent.events.refusals.counts());
-            final Configuration members = agent.events.configuration;
+                "reason", agent.member.events.refusals.counts());
+            final Configuration members = agent.member.configuration();
             metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
                 Map.of(hex(members.identity()), (double)members.voters().length));
             metrics.histogram("ukehi_commit_duration_seconds",

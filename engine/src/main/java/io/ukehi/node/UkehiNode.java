@@ -296,7 +296,7 @@ public final class UkehiNode implements AutoCloseable
      */
     public void takeSnapshot()
     {
-        parts.agent.visit(Replica::takeSnapshot);
+        parts.agent.execute(Replica::takeSnapshot);
         parts.wake();
     }
 

@@ -32,7 +32,7 @@ final class ClientMutants
                 "window.pollExpired(nowNs, messageTimeoutNs)", "window.pollExpired(nowNs, 2 * messageTimeoutNs)"),
             new Mutant("a client tells members an address that it has lost", 70, "internal/client/ClientTransport",
                 "if (hasMoved())", "if (false)"),
-            new Mutant("a client sends a command without checking its session after a rest", 70, "client/Session",
+            new Mutant("a client sends a command without checking its session after a rest", 70, "client/Silences",
                 "if (nowNs - polledNs < timeoutNs - ", "if (true || nowNs - polledNs < timeoutNs - "),
             new Mutant("a client's session is confirmed when it is about to expire", 70, "internal/replica/SessionGate",
                 "(existing.isClosed() || sessions.silenceNs(existing) <= existing.timeoutNs() / 2)", "true"),

@@ -3,6 +3,7 @@ package io.ukehi.sim;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.service.ClientReplies;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
@@ -25,6 +26,12 @@ final class NodeListener extends ClientReplies
         super(() -> node.gateway().gateway);
         this.world = world;
         this.node = node;
+    }
+
+    @Override
+    protected Replica replica()
+    {
+        return node.replica();
     }
 
     @Override

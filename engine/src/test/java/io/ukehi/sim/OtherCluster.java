@@ -58,6 +58,12 @@ final class OtherCluster implements StateMachine
         final ClientReplies replies = new ClientReplies(() -> gateway.gateway)
         {
             @Override
+            protected Replica replica()
+            {
+                return replica;
+            }
+
+            @Override
             public void onRefused(final int fromId, final String reason)
             {
                 throw new Violation("a member that is alone refuses nothing: " + reason);
@@ -66,7 +72,6 @@ final class OtherCluster implements StateMachine
         final DoubtStore doubt = isBegun ? DoubtStore.NONE : new InMemoryDoubt().raiseNew();
         replica = new Replica(config, new InMemoryLog(), hardState, doubt, new RecordingSender(memberId), this,
             new ReplicaLimits(64), replies);
-        replies.wire(replica);
         replica.start();
         gateway.serve(replica);
         gateway.gateway.onMembers(1_000_000, memberId + "=" + ClientNetwork.addressOf(placeId));

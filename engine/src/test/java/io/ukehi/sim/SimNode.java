@@ -153,7 +153,6 @@ final class SimNode implements RaftInvariants.Replica
                 sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
                 hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT),
             listener);
-        listener.wire(replica);
         if (null != snapshots)
         {
             replica.snapshots(snapshots, settings.snapshotsOf(id));

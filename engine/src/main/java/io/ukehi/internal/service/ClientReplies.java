@@ -22,7 +22,6 @@ import org.agrona.DirectBuffer;
 public abstract class ClientReplies implements ReplicaListener
 {
     private final Supplier<ClientGateway> gateway;
-    private Replica replica;
     private Role role = Role.FOLLOWER;
 
     /** @param gateway gives the present one, which is another after the media driver was replaced. */
@@ -31,16 +30,13 @@ public abstract class ClientReplies implements ReplicaListener
         this.gateway = gateway;
     }
 
-    /** Sets the replica. The constructor cannot take it, because the replica's constructor needs this listener. */
-    public final void wire(final Replica newReplica)
-    {
-        replica = newReplica;
-    }
+    /** The replica that calls this listener. The constructor cannot take it, because the replica's takes this. */
+    protected abstract Replica replica();
 
     @Override
     public void onRecovered()
     {
-        gateway.get().onLeader(replica.raft().term(), RaftListener.NO_LEADER, false, false);
+        gateway.get().onLeader(replica().raft().term(), RaftListener.NO_LEADER, false, false);
     }
 
     @Override
@@ -132,7 +128,7 @@ public abstract class ClientReplies implements ReplicaListener
         {
             // Index and token tell the client which replies and messages it can still fetch.
             gateway.get().reply(session.clientId(), 0, ReplyCode.SESSION_LOST, session.lastSequence() + 1,
-                replica.pushes().lastOfSession(session.id()), session.replyBuffer(), 0, 0);
+                replica().pushes().lastOfSession(session.id()), session.replyBuffer(), 0, 0);
         }
     }
 

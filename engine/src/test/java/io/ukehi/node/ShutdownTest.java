@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class ClosingTest
+class ShutdownTest
 {
     private static final long PATIENCE_NS = 100_000_000;
 
     private final CountDownLatch callback = new CountDownLatch(1);
     private final AtomicInteger count = new AtomicInteger();
     private final Thread blocked = new Thread(this::block, "blocked");
-    private final Closing closing = new Closing("member 7", new Closing.Closed()
+    private final Shutdown shutdown = new Shutdown("member 7", new Shutdown.Target()
     {
         @Override
-        public void takeApart()
+        public void release()
         {
             count.incrementAndGet();
             block();
         }
 
         @Override
-        public void help()
+        public void runPendingWork()
         {
         }
 
@@ -41,7 +41,7 @@ class ClosingTest
         }
 
         @Override
-        public void leave()
+        public void cleanUpOnExit()
         {
             throw new AssertionError("the process goes on");
         }
@@ -68,12 +68,12 @@ class ClosingTest
     void shouldSayWhereACallbackIsThatDoesNotReturnAndCloseOnceItDoes()
     {
         blocked.start();
-        final IllegalStateException thrown = assertThrows(IllegalStateException.class, closing::close);
+        final IllegalStateException thrown = assertThrows(IllegalStateException.class, shutdown::close);
         assertTrue(thrown.getMessage().startsWith("member 7 is not closed yet"), thrown::getMessage);
-        assertTrue(thrown.getMessage().contains(ClosingTest.class.getName() + ".block("), thrown::getMessage);
+        assertTrue(thrown.getMessage().contains(ShutdownTest.class.getName() + ".block("), thrown::getMessage);
         callback.countDown();
-        closing.close();
-        closing.close();
+        shutdown.close();
+        shutdown.close();
         assertEquals(1, count.get());
     }
 
@@ -82,7 +82,7 @@ class ClosingTest
     {
         callback.countDown();
         Thread.currentThread().interrupt();
-        closing.close();
+        shutdown.close();
         assertTrue(Thread.interrupted());
     }
 }

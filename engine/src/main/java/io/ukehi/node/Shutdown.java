@@ -19,29 +19,29 @@ import org.agrona.concurrent.NanoClock;
  *   the callback is.</li>
  * </ul>
  */
-final class Closing
+final class Shutdown
 {
     private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The node to be closed. */
-    public interface Closed
+    public interface Target
     {
         /** Releases the node's parts in order. Called once, by a thread that may wait for ever. */
-        void takeApart();
+        void release();
 
         /** Called again and again by the waiting threads, until everything is released. */
-        void help();
+        void runPendingWork();
 
         /** Threads that may be running a callback of the application now. */
         Collection<Thread> callbackThreads();
 
         /** The process ends while a callback never returns. Removes files that would otherwise stay. */
-        void leave();
+        void cleanUpOnExit();
     }
 
     private final String name;
-    private final Closed closed;
+    private final Target target;
     private final NanoClock clock;
     private final long patienceNs;
     private final AtomicReference<Thread> closer = new AtomicReference<>();
@@ -50,10 +50,10 @@ final class Closing
      * @param name       of the node, for messages.
      * @param patienceNs how long {@link #close()} waits for a callback.
      */
-    public Closing(final String name, final Closed closed, final NanoClock clock, final long patienceNs)
+    public Shutdown(final String name, final Target target, final NanoClock clock, final long patienceNs)
     {
         this.name = name;
-        this.closed = closed;
+        this.target = target;
         this.clock = clock;
         this.patienceNs = patienceNs;
     }
@@ -65,14 +65,14 @@ final class Closing
      */
     public void close()
     {
-        if (closed.callbackThreads().contains(Thread.currentThread()))
+        if (target.callbackThreads().contains(Thread.currentThread()))
         {
             throw new IllegalStateException(
                 "a callback of " + name + " cannot wait for the node's end: close it with another thread");
         }
         if (null == closer.get())
         {
-            final Thread thread = new NodeThread(closed::takeApart, name + "-close");
+            final Thread thread = new NodeThread(target::release, name + "-close");
             if (closer.compareAndSet(null, thread))
             {
                 thread.start();
@@ -87,15 +87,15 @@ final class Closing
             {
                 // With the flag set, no later wait would work.
                 isInterrupted |= Thread.interrupted();
-                closed.help();
+                target.runPendingWork();
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
                 if (clock.nanoTime() - lookNs > 0)
                 {
                     lookNs = clock.nanoTime() + LOOK_INTERVAL_NS;
-                    final Collection<Thread> threads = closed.callbackThreads();
-                    if (threads.stream().anyMatch(Closing::isExiting))
+                    final Collection<Thread> threads = target.callbackThreads();
+                    if (threads.stream().anyMatch(Shutdown::isExiting))
                     {
-                        closed.leave();
+                        target.cleanUpOnExit();
                         return;
                     }
                     checkPatience(threads, deadlineNs);

@@ -1,0 +1,78 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.log.LogFlusher;
+import io.ukehi.internal.thread.HelperIdle;
+import io.ukehi.internal.thread.NodeThread;
+import io.ukehi.internal.thread.Sleeper;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.CompositeAgent;
+
+/**
+ * The two threads that do a node's slow work: the log's flusher, and the writer of snapshots. The latter also reports a
+ * command that holds up the duty cycle. Both sleep longer while the node rests.
+ */
+final class HelperThreads implements AutoCloseable
+{
+    /** Interval in which the snapshots' thread checks for a slow command: several times in an election timeout. */
+    private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private final NodeParts parts;
+    private final Sleeper sleeper;
+    private final HelperIdle flusherIdle;
+    private final HelperIdle snapshotsIdle;
+    private AgentRunner flusherRunner;
+    private AgentRunner snapshotRunner;
+
+    /**
+     * @param parts   with an open log.
+     * @param sleeper on which the duty cycle sleeps.
+     */
+    HelperThreads(final NodeParts parts, final Sleeper sleeper)
+    {
+        this.parts = parts;
+        this.sleeper = sleeper;
+        final LogFlusher flusher = parts.storage.log.flusher();
+        flusherIdle = HelperIdle.ofFlusher(
+            flusher.isBatching(), flusher::pauseNs, HelperIdle.MIN_SLEEP_NS,
+            () -> sleepNs(HelperIdle.MAX_SLEEP_NS), flusher::isWaitedFor, sleeper::wake);
+        snapshotsIdle = new HelperIdle(this::snapshotsSleepNs, () -> false, sleeper::wake);
+    }
+
+    void start(final String threadName, final CommandWatch watch)
+    {
+        final LogFlusher flusher = parts.storage.log.flusher();
+        flusher.waker(flusherIdle::wake);
+        flusherRunner = new AgentRunner(flusherIdle, parts.errors, null, flusher);
+        snapshotRunner = new AgentRunner(
+            snapshotsIdle, parts.errors, null, new CompositeAgent(parts.storage.snapshots.worker(), watch));
+        new NodeThread(flusherRunner, threadName + "-flusher").start();
+        new NodeThread(snapshotRunner, threadName + "-snapshots").start();
+    }
+
+    /** Ends the long sleep of both threads, because the node has something to do again. */
+    void rouse()
+    {
+        flusherIdle.rouse();
+        snapshotsIdle.rouse();
+    }
+
+    /** No command can be slow while the duty cycle sleeps. */
+    private long snapshotsSleepNs()
+    {
+        return sleepNs(sleeper.isAsleep() ? HelperIdle.MAX_SLEEP_NS : WATCH_INTERVAL_NS);
+    }
+
+    private long sleepNs(final long busyNs)
+    {
+        return parts.agent.isResting() ? HelperIdle.LONG_SLEEP_NS : busyNs;
+    }
+
+    /** Waits until both threads have ended. */
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(parts.errors, () -> HelperIdle.end(snapshotRunner), () -> HelperIdle.end(flusherRunner));
+    }
+}

@@ -1,0 +1,92 @@
+package io.ukehi.node;
+
+import io.aeron.logbuffer.Header;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.StageProbe;
+import io.ukehi.internal.timing.Stage;
+import io.ukehi.internal.transport.PeerAdapter;
+import io.ukehi.internal.transport.PeerPublisher;
+import org.agrona.DirectBuffer;
+
+/**
+ * A node's replica on its recovered log, with the parts that pass messages, events and operators' requests to and from
+ * it. The launching thread constructs it, and the duty cycle owns it from then on.
+ */
+final class NodeReplica
+{
+    /** A change of the members waits for an earlier one for this multiple of the longest election timeout. */
+    private static final int CHANGE_PATIENCE = 4;
+
+    final Replica replica;
+    final ReplicaEvents events;
+    final NodeAdmin admin;
+    private final PeerAdapter adapter;
+    private final StageProbe probe;
+    private volatile Configuration configuration;
+
+    /** Opens the links to peers and clients too, because the members of the log decide who the peers are. */
+    NodeReplica(final NodeContext context, final NodeParts parts)
+    {
+        final NodeStorage storage = parts.storage;
+        final NodeAeron aeron = parts.aeron;
+        final int memberId = context.memberId();
+        events = new ReplicaEvents(parts, memberId, this);
+        replica = new Replica(
+            storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),
+            new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
+            context.stateMachine(), context.replicaLimits(), events)
+            .snapshots(storage.snapshots, context.snapshotPolicy());
+        final Raft raft = replica.raft();
+        final ClusterReporter reporter = new ClusterReporter(
+            memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,
+            text -> parts.errors.onError(new ClusterException(text)));
+        replica.cluster(storage.directory.cluster(), reporter);
+        if (0 == raft.configurationIndex())
+        {
+            context.checkReachable();
+        }
+        if (!context.joining() && 1 == context.addresses().size())
+        {
+            reporter.onLoneSettings(raft.configuration());
+        }
+        adapter = new PeerAdapter(storage.peerClusterId(), context.groupId(), memberId, new int[0], raft, parts.drops)
+            .introductions((fromId, introduction) -> aeron.peers().onIntroduction(
+                fromId, introduction, raft.onIntroduction(fromId, introduction)));
+        Stage.start(parts.clock);
+        probe = Stage.isOn() ? new StageProbe(memberId, replica) : null;
+        aeron.listen(adapter, this::onPeerMessage, raft::introduce);
+        final MemberLinks links =
+            new MemberLinks(aeron, parts.errors, storage.overrides(raft), storage::forgetAddresses);
+        links.onConfiguration(raft.configuration(), raft.configurationIndex());
+        admin = new NodeAdmin(
+            memberId, replica, links, CHANGE_PATIENCE * context.electionTimeoutMaxNs(), parts.events, parts.clock);
+        configuration = raft.configuration();
+    }
+
+    private void onPeerMessage(final DirectBuffer buffer, final int offset, final int length, final Header header)
+    {
+        // A replica that replays its log does not take part yet.
+        if (!replica.isRecovering())
+        {
+            adapter.onFragment(buffer, offset, length, header);
+            if (Stage.isOn())
+            {
+                probe.onPeerMessage();
+            }
+        }
+    }
+
+    void onConfiguration(final Configuration newConfiguration, final long index)
+    {
+        configuration = newConfiguration;
+        admin.onConfiguration(newConfiguration, index);
+    }
+
+    /** Any thread: the newest members in the log, committed or not. */
+    Configuration configuration()
+    {
+        return configuration;
+    }
+}
