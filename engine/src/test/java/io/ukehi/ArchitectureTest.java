@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -58,7 +59,8 @@ class ArchitectureTest
         "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
-        "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm");
+        "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
+        "internal.inspect");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -87,6 +89,7 @@ class ArchitectureTest
         "internal.segment,      'log internal.storage', 'agrona'",
         "internal.log,          'log internal.storage internal.segment internal.raft internal.timing', 'agrona'",
         "internal.snapshot,     'log internal.storage', 'agrona'",
+        "internal.inspect,      'log internal.storage internal.segment internal.log internal.raft', 'agrona'",
         "internal.backup,       'internal.snapshot', ''",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
@@ -327,7 +330,7 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("internal.cli"), packageOf("internal.security"), packageOf("internal.aeron"),
             packageOf("internal.http"), packageOf("internal.storage"), packageOf("internal.backup"),
-            packageOf("internal.shm"), packageOf("internal.os"), packageOf("bridge"))
+            packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             // It takes the name of a directory as a Path, and opens nothing.
@@ -392,15 +395,13 @@ class ArchitectureTest
             .should().notHaveModifier(JavaModifier.SYNCHRONIZED)
             .check(ENGINE);
         // A synchronized block is in no table of a class, so it is looked for in the source.
-        final Path directory = Path.of("src/main/java/io/ukehi", part.replace('.', '/'));
-        try (Stream<Path> files = Files.walk(directory))
+        final List<Path> files = Repository.sources("main").stream()
+            .filter(file -> file.getParent().endsWith("io/ukehi/" + part.replace('.', '/'))).toList();
+        assertFalse(files.isEmpty(), part);
+        for (final Path file : files)
         {
-            for (final Path file : files.filter(path -> path.toString().endsWith(".java") &&
-                !path.endsWith("KvClient.java")).toList())
-            {
-                final String code = Files.readString(file).replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "");
-                assertEquals(-1, code.indexOf("synchronized"), () -> file + " has a synchronized block");
-            }
+            final String code = Files.readString(file).replaceAll("(?s)/\\*.*?\\*/|//[^\n]*", "");
+            assertEquals(file.endsWith("KvClient.java"), code.contains("synchronized"), file::toString);
         }
     }
 }

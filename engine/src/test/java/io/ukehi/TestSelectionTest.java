@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ class TestSelectionTest
 {
     private static final String SHORT = "./mvnw -B verify";
     private static final String LONG = "./mvnw -B verify -Pstress -Dgroups=long";
-    private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
+    private static final Path ROOT = Repository.ROOT;
     private static final Pattern TEST = Pattern.compile(
         "(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate)\\b");
 
@@ -53,17 +54,12 @@ class TestSelectionTest
     @Test
     void shouldFindEveryTestByTheNameOfItsFile() throws IOException
     {
-        for (final String module : List.of("codecs", "engine", "benchmarks"))
+        final List<Path> tests = new ArrayList<>(Repository.sources("test"));
+        try (Stream<Path> files = Files.walk(ROOT.resolve("benchmarks/src/test/java")))
         {
-            final Path tests = ROOT.resolve(module).resolve("src/test/java");
-            if (Files.exists(tests))
-            {
-                try (Stream<Path> files = Files.walk(tests))
-                {
-                    assertEquals(List.of(), files.filter(file -> file.toString().matches(".*(?<!Test)\\.java"))
-                        .filter(file -> TEST.matcher(read(file)).find()).toList());
-                }
-            }
+            files.forEach(tests::add);
         }
+        assertEquals(List.of(), tests.stream().filter(file -> file.toString().matches(".*(?<!Test)\\.java"))
+            .filter(file -> TEST.matcher(read(file)).find()).toList());
     }
 }

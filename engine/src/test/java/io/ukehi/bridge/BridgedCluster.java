@@ -13,10 +13,10 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.NodeContext;
-import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -208,7 +208,7 @@ final class BridgedCluster implements AutoCloseable
     {
         try
         {
-            TestCluster.await(() ->
+            Await.await(() ->
             {
                 clients.forEach(Client::poll);
                 return condition.getAsBoolean();

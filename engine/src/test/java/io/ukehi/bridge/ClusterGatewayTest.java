@@ -16,15 +16,15 @@ import io.aeron.security.AuthenticationException;
 import io.aeron.security.Authenticator;
 import io.aeron.security.CredentialsSupplier;
 import io.aeron.security.SessionProxy;
+import io.ukehi.Await;
 import io.ukehi.bridge.BridgedCluster.Client;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Authority;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
-import io.ukehi.node.TestCluster;
 import io.ukehi.statemachine.ClientIdentity;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -222,7 +222,7 @@ class ClusterGatewayTest
         final ClusterGateway first = cluster.closedLater(ClusterGateway.launch(
             cluster.gatewayContext(0).sessionTimeoutNs(1_000_000_000L), cluster.clientContext().nanoClock(() ->
             {
-                TestCluster.await(() -> !isCutOff.get());
+                Await.await(() -> !isCutOff.get());
                 return System.nanoTime();
             })));
         final Client client = cluster.connect(cluster.toGateway());

@@ -17,7 +17,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.bridge.BridgedCluster.Client;
 import io.ukehi.internal.cli.offline.ClusterRestore;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ukehi.client;
 
-import static io.ukehi.node.TestCluster.await;
+import static io.ukehi.Await.await;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;

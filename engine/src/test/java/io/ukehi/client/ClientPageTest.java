@@ -3,6 +3,7 @@ package io.ukehi.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.example.PagePrograms;
 import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.kv.KvCodec;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientPageTest
 {
     private static final Path PAGE =
-        Path.of(System.getProperty("basedir", "."), "..", "src", "site", "markdown", "client.md");
+        Repository.ROOT.resolve("src/site/markdown/client.md");
 
     private final String page = read();
 

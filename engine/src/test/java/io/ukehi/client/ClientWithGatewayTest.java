@@ -15,7 +15,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.ClientGateway;
 import io.ukehi.internal.transport.ClientGatewayConfig;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.RequestPublisher;
-import io.ukehi.node.TestCluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -69,7 +69,7 @@ class UkehiClientTest extends FakeClusterTest
             assertEquals(isInterrupted, Thread.interrupted());
         }, task -> new Thread(task).start());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             IntStream.range(0, 100).forEach(i -> leader.doWork());
             return 1 == leader.closeCount;

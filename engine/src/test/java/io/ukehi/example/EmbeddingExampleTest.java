@@ -3,8 +3,9 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.CommandOutcome;
 import io.ukehi.node.ConfigurationException;
 import io.ukehi.node.DriverMode;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddingExampleTest
 {
     private static final Path SOURCE =
-        Manual.ROOT.resolve("engine/src/test/java/io/ukehi/example/EmbeddingExample.java");
+        Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example/EmbeddingExample.java");
 
     private final String page = Manual.page("embedding.md");
 

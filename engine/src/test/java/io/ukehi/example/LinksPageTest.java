@@ -3,6 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class LinksPageTest
     void shouldNameEveryPage()
     {
         final String index = Manual.page("index.md");
-        final String navigation = Manual.read(Manual.ROOT.resolve("src/site/site.xml"));
+        final String navigation = Manual.read(Repository.ROOT.resolve("src/site/site.xml"));
         for (final Path page : Manual.pages().keySet())
         {
             final String name = page.getFileName().toString().replace(".md", "");
@@ -83,7 +84,7 @@ class LinksPageTest
     {
         final Set<String> missing = new TreeSet<>();
         final Set<String> found = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(Manual.ROOT.resolve("engine/src/test/java")))
+        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("engine/src/test/java")))
         {
             files.forEach(file -> found.add(file.getFileName().toString()));
         }

@@ -1,5 +1,6 @@
 package io.ukehi.example;
 
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,9 +16,7 @@ import java.util.stream.Stream;
 /** The pages of the manual and the README, for tests that compare them with the product. */
 public final class Manual
 {
-    /** Root of the repository. */
-    public static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..").toAbsolutePath().normalize();
-    private static final Path DIRECTORY = ROOT.resolve("src/site/markdown");
+    private static final Path DIRECTORY = Repository.ROOT.resolve("src/site/markdown");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
@@ -37,7 +36,7 @@ public final class Manual
         {
             throw new UncheckedIOException(ex);
         }
-        pages.put(ROOT.resolve("README.md"), read(ROOT.resolve("README.md")));
+        pages.put(Repository.ROOT.resolve("README.md"), read(Repository.ROOT.resolve("README.md")));
         return pages;
     }
 
@@ -62,7 +61,7 @@ public final class Manual
     /** Whether some code is a part of a class in this package, but for its indentation. */
     public static boolean isExcerpt(final String code)
     {
-        try (Stream<Path> files = Files.list(ROOT.resolve("engine/src/test/java/io/ukehi/example")))
+        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example")))
         {
             return files.anyMatch(file -> unindented(read(file)).contains(unindented(code)));
         }

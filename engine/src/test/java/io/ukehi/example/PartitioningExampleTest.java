@@ -10,7 +10,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.checksum.XxHash64;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;

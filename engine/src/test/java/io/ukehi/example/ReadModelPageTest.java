@@ -3,14 +3,14 @@ package io.ukehi.example;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvTransaction;
 import io.ukehi.node.NodeContext;
-import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -134,7 +134,7 @@ class ReadModelPageTest
                 }
                 if (1 != life)
                 {
-                    TestCluster.await(() -> isEqual(prices));
+                    Await.await(() -> isEqual(prices));
                 }
                 table.stop();
                 follower.join();

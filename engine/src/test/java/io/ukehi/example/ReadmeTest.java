@@ -3,7 +3,8 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.Repository;
+import io.ukehi.internal.os.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the README shows works as it stands there. */
 class ReadmeTest
 {
-    private static final Path README = Path.of(System.getProperty("basedir", "."), "..", "README.md");
+    private static final Path README = Repository.ROOT.resolve("README.md");
 
     @Test
     @Timeout(120)

@@ -3,6 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,8 +16,8 @@ class SearchIndexTest
     {
         final Process process = new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            Manual.ROOT.resolve("src/build/SearchIndex.java").toString(),
-            Manual.ROOT.resolve("src/site/markdown").toString(),
+            Repository.ROOT.resolve("src/build/SearchIndex.java").toString(),
+            Repository.ROOT.resolve("src/site/markdown").toString(),
             directory.toString())
             .inheritIO().start();
         assertEquals(0, process.waitFor());

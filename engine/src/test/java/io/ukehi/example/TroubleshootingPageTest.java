@@ -3,6 +3,7 @@ package io.ukehi.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +24,11 @@ class TroubleshootingPageTest
     /** What the sources have in quotes; texts that go over several lines are in one piece. */
     private static String texts() throws IOException
     {
-        try (Stream<Path> files = Files.walk(Manual.ROOT.resolve("engine/src/main/java")))
+        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("engine/src/main/java")))
         {
             return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)
                 .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
-                .collect(Collectors.joining("\n")) + Manual.read(Manual.ROOT.resolve("ukehi"));
+                .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi"));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ukehi.example;
 
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Signals;
 import java.io.BufferedReader;
 import java.io.File;

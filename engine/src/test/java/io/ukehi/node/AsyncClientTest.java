@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
@@ -195,9 +196,9 @@ class AsyncClientTest
         gate.release(5);
         assertInstanceOf(IllegalStateException.class, failure(throwing));
         // A thread in get() may run callbacks itself.
-        TestCluster.await(blocking::isDone);
+        Await.await(blocking::isDone);
         assertEquals(5, count(blocking.get().reply()));
-        TestCluster.await(() -> !errors.isEmpty());
+        Await.await(() -> !errors.isEmpty());
         assertTrue(Arrays.toString(errors.getFirst().getStackTrace()).contains("shouldGoOnWhenCallbacks"));
     }
 
@@ -215,7 +216,7 @@ class AsyncClientTest
         gate.release(401);
 
         assertEquals(201, count(other.get(20, SECONDS).reply()));
-        TestCluster.await(() -> waiting.stream().allMatch(Future::isDone));
+        Await.await(() -> waiting.stream().allMatch(Future::isDone));
     }
 
     @Test
@@ -287,7 +288,7 @@ class AsyncClientTest
         final CompletableFuture<Future<?>> third = new CompletableFuture<>();
         final Thread caller = new Thread(() -> third.complete(client.submit(FIRST)));
         caller.start();
-        TestCluster.await(() -> Thread.State.TIMED_WAITING == caller.getState());
+        Await.await(() -> Thread.State.TIMED_WAITING == caller.getState());
         assertFalse(third.isDone());
 
         client.close();
@@ -317,7 +318,7 @@ class AsyncClientTest
 
     private static void awaitNoClientThread(final Set<Thread> before)
     {
-        TestCluster.await(() -> Thread.getAllStackTraces().keySet().stream()
+        Await.await(() -> Thread.getAllStackTraces().keySet().stream()
             .noneMatch(thread -> !before.contains(thread) && thread.getName().matches("(ukehi|aeron)-client.*")));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import io.ukehi.kv.KvStateMachine;
@@ -67,7 +68,7 @@ class BadInputTest
         void check() throws Exception
         {
             final int before = committed;
-            TestCluster.await(() -> committed > before || null != failure);
+            Await.await(() -> committed > before || null != failure);
             isStopped = true;
             join();
             assertNull(failure);
@@ -134,7 +135,7 @@ class BadInputTest
             {
                 final UkehiNode node = cluster.node(id);
                 final long count = expected[id];
-                TestCluster.await(() -> node.counter(NodeCounters.Kind.DROP_COUNT) >= count);
+                Await.await(() -> node.counter(NodeCounters.Kind.DROP_COUNT) >= count);
                 assertEquals(count, node.counter(NodeCounters.Kind.DROP_COUNT), "each is counted once");
                 assertEquals(0, node.counter(NodeCounters.Kind.SESSION_COUNT));
             }
@@ -170,7 +171,7 @@ class BadInputTest
             {
                 final UkehiNode node = cluster.node(id);
                 final long expected = before[id] + 9;
-                TestCluster.await(() -> expected == node.counter(NodeCounters.Kind.DROP_COUNT));
+                Await.await(() -> expected == node.counter(NodeCounters.Kind.DROP_COUNT));
             }
             load.check();
             assertUnmoved(cluster, leader, term);

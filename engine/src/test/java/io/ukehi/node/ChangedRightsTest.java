@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import static io.ukehi.node.TestCluster.await;
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -9,6 +9,7 @@ import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.connection.TermLengths;
@@ -82,7 +83,7 @@ class ClientBudgetTest
 
     private void awaitRefusal(final String reason)
     {
-        TestCluster.await(() -> cluster.errors().stream().anyMatch(error -> error.getMessage().contains(reason)));
+        Await.await(() -> cluster.errors().stream().anyMatch(error -> error.getMessage().contains(reason)));
     }
 
     private static void putAndGet(final UkehiClient client)
@@ -133,7 +134,7 @@ class ClientBudgetTest
         start(1408);
         final List<Publication> released = Stream.generate(() -> open("8m")).limit(12).toList();
         awaitRefusal("Upgrade clients of version 0.3.0");
-        TestCluster.await(() -> released.stream().anyMatch(Publication::isConnected));
+        Await.await(() -> released.stream().anyMatch(Publication::isConnected));
         try (UkehiClient client = connect())
         {
             putAndGet(client);

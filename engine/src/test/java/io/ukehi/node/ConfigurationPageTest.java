@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.internal.settings.SettingRows;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.kv.KvStateMachine;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigurationPageTest
 {
     private static final Path PAGE =
-        Path.of(System.getProperty("basedir", "."), "..", "src", "site", "markdown", "configuration.md");
+        Repository.ROOT.resolve("src/site/markdown/configuration.md");
 
     private final String page = read();
 

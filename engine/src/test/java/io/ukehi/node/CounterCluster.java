@@ -4,7 +4,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.os.Signals;
 import io.ukehi.internal.shm.DriverDirectory;
 import java.io.File;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
@@ -155,19 +156,19 @@ class DifferentRulesTest
 
     private static void awaitCode(final QueryCode code, final UkehiNode node, final Consistency consistency)
     {
-        TestCluster.await(() -> code == ask(node, consistency).code());
+        Await.await(() -> code == ask(node, consistency).code());
     }
 
     /** Asks the present leader. */
     private static void awaitCode(final QueryCode code, final TestCluster cluster)
     {
-        TestCluster.await(() -> code == ask(cluster.awaitLeader(), Consistency.LINEARIZABLE).code());
+        Await.await(() -> code == ask(cluster.awaitLeader(), Consistency.LINEARIZABLE).code());
     }
 
     private static long countOf(final TestCluster cluster)
     {
         final QueryResult[] result = new QueryResult[1];
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             result[0] = ask(cluster.awaitLeader(), Consistency.LINEARIZABLE);
             assertNotEquals(QueryCode.REJECTED_STATES_DIFFER, result[0].code());
@@ -188,7 +189,7 @@ class DifferentRulesTest
     /** Perhaps more than once, if leadership moves meanwhile. */
     private static void commit(final TestCluster cluster, final UnsafeBuffer command)
     {
-        TestCluster.await(() -> cluster.awaitLeader().submit(command, 0, command.capacity())
+        Await.await(() -> cluster.awaitLeader().submit(command, 0, command.capacity())
             .handle((result, refusal) -> null == refusal && result.isCommitted()).join());
     }
 
@@ -230,7 +231,7 @@ class DifferentRulesTest
 
     private static void assertEndsByItself(final UkehiNode node)
     {
-        TestCluster.await(() -> NodeRole.STOPPED == node.role() && null != node.failure());
+        Await.await(() -> NodeRole.STOPPED == node.role() && null != node.failure());
         assertTrue(node.failure().getMessage().contains("differs from that of a majority"), node.failure().toString());
     }
 
@@ -254,12 +255,12 @@ class DifferentRulesTest
             final long after = countOf(cluster);
             assertTrue(after >= before + 2 * SNAPSHOT_ENTRIES, () -> "from " + before + " to " + after);
             final long index = cluster.awaitLeader().counter(NodeCounters.Kind.COMMIT_INDEX);
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
             for (int id = 1; id <= 3; id++)
             {
                 cluster.node(id).takeSnapshot();
             }
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
             for (int id = 1; id <= 3; id++)
             {
                 cluster.stop(id);

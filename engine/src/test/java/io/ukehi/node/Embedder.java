@@ -2,12 +2,13 @@ package io.ukehi.node;
 
 import io.aeron.Aeron;
 import io.aeron.exceptions.RegistrationException;
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -180,7 +181,7 @@ final class Embedder implements StateMachine, AutoCloseable
     void live() throws Exception
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
-        TestCluster.await(() -> NodeRole.LEADER == node.role() || null != node.failure());
+        Await.await(() -> NodeRole.LEADER == node.role() || null != node.failure());
         isErrorWanted = true;
         node.offer(command, 0, 8);
         // What hangs on a future runs on this thread if the future is done already: so the first command waits.
@@ -196,7 +197,7 @@ final class Embedder implements StateMachine, AutoCloseable
         }
         final long index = node.counter(NodeCounters.Kind.APPLIED_INDEX);
         node.takeSnapshot();
-        TestCluster.await(
+        Await.await(
             () -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index || null != node.failure());
         if (null == node.failure())
         {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.Embedder.Act;
 import io.ukehi.node.Embedder.Place;
@@ -18,9 +19,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -69,7 +70,7 @@ class EmbedderTest
                 embedder.node().close();
             }
             // A client has gone before the member ends its session.
-            TestCluster.await(embedder::isActed);
+            Await.await(embedder::isActed);
             if (Act.THROW == act && place.isInStateMachine())
             {
                 assertStopped(embedder, place);
@@ -84,7 +85,7 @@ class EmbedderTest
             }
             if (Act.INTERRUPT == act && isInvoked)
             {
-                TestCluster.await(() -> place.isInLaunch() ? isInterruptKept : embedder.isInterruptSeen());
+                Await.await(() -> place.isInLaunch() ? isInterruptKept : embedder.isInterruptSeen());
             }
             embedder.node().close();
             assertEquals(NodeRole.STOPPED, embedder.node().role());
@@ -95,7 +96,7 @@ class EmbedderTest
     private static void assertStopped(final Embedder embedder, final Place place)
     {
         // The callback has thrown, but the node's thread may not have handled that yet.
-        TestCluster.await(() -> !embedder.errors().isEmpty());
+        Await.await(() -> !embedder.errors().isEmpty());
         if (Place.ON_STOP != place)
         {
             assertInstanceOf(StateMachineException.class, embedder.node().failure());

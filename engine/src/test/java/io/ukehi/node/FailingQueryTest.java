@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.QueryRejectedException;
@@ -200,7 +201,7 @@ class FailingQueryTest
         {
             assertEquals(QueryOutcome.FAILED, node.query(bytes("account " + i)).join().outcome());
         }
-        TestCluster.await(() -> 200 == node.counter(NodeCounters.Kind.ERROR_COUNT));
+        Await.await(() -> 200 == node.counter(NodeCounters.Kind.ERROR_COUNT));
         assertTrue(reported().size() < 20, reported().size() + " reports");
         assertFalse(node.isStopped());
     }

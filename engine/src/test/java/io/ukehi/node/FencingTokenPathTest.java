@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
@@ -84,7 +85,7 @@ class FencingTokenPathTest
             }
             checkGuard();
             recorders.values().forEach(recorder ->
-                TestCluster.await(() -> recorder.tokens.entrySet().containsAll(toldByIndex.entrySet())));
+                Await.await(() -> recorder.tokens.entrySet().containsAll(toldByIndex.entrySet())));
             assertEquals(List.of(), cluster.errors());
         }
     }
@@ -94,12 +95,12 @@ class FencingTokenPathTest
         for (int i = 0; i < COMMANDS; i++)
         {
             repliesLeft = 1;
-            TestCluster.await(() ->
+            Await.await(() ->
             {
                 client.poll(this::onReply);
                 return client.offer(command, 0, Long.BYTES) > 0;
             });
-            TestCluster.await(() ->
+            Await.await(() ->
             {
                 client.poll(this::onReply);
                 return 0 == repliesLeft;

@@ -1,7 +1,8 @@
 package io.ukehi.node;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.partition.GroupClients;
 import java.io.IOException;
@@ -125,7 +126,7 @@ final class GroupsCluster implements AutoCloseable
 
     UkehiNode awaitLeader(final int groupId)
     {
-        TestCluster.await(() -> leaderOf(groupId) > 0 && (1 == size() ||
+        Await.await(() -> leaderOf(groupId) > 0 && (1 == size() ||
             members[leaderOf(groupId)].group(groupId).counter(NodeCounters.Kind.COMMIT_INDEX) > 0));
         return members[leaderOf(groupId)].group(groupId);
     }

@@ -10,6 +10,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectEncoder;
@@ -21,7 +22,7 @@ import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.MessageSeal;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.transport.ClientGatewayConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class HostileClient implements AutoCloseable
         }
         publication = aeron.addExclusivePublication(
             "aeron:udp?term-length=1m|endpoint=" + endpoint, ClientGatewayConfig.INGRESS_STREAM_ID);
-        TestCluster.await(publication::isConnected);
+        Await.await(publication::isConnected);
     }
 
     /** Sends bytes as they are. */
@@ -119,11 +120,11 @@ final class HostileClient implements AutoCloseable
     {
         final long before = connectReplies;
         connect(name, 0);
-        TestCluster.await(() -> poll() >= 0 && connectReplies > before);
+        Await.await(() -> poll() >= 0 && connectReplies > before);
         sessionId = 0;
         openSession.wrapAndApplyHeader(buffer, 0, header).groupId(0).clusterId(Intruder.CLUSTER_ID).clientId(name);
         sealAndSend(openSession.limit());
-        TestCluster.await(() -> poll() >= 0 && 0 != sessionId);
+        Await.await(() -> poll() >= 0 && 0 != sessionId);
         return sessionId;
     }
 

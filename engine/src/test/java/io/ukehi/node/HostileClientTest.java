@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.transport.ClientGatewayConfig;
@@ -289,7 +290,7 @@ class HostileClientTest
                 shouldHardlyNotice(
                     "connects", worker, round -> connectWithoutEnd(leader, hostile, round * CONNECTS / ROUNDS));
                 // No leak: what was opened for the hostile one is closed, in the gateway and in the driver.
-                TestCluster.await(() -> publicationsOf(leader) <= publications);
+                Await.await(() -> publicationsOf(leader) <= publications);
                 assertEquals(worker.finish(), worker.committed + OWN_COMMANDS, "nothing was applied twice");
             }
             assertSame(leader, cluster.awaitLeader());
@@ -307,7 +308,7 @@ class HostileClientTest
         final long before = leader.counter(NodeCounters.Kind.DROP_COUNT);
         final long count = FRAMES / ROUNDS;
         pace(count, RATE, i -> hostile.send(intruder.badClientMessage()));
-        TestCluster.await(() -> leader.counter(NodeCounters.Kind.DROP_COUNT) >= before + count);
+        Await.await(() -> leader.counter(NodeCounters.Kind.DROP_COUNT) >= before + count);
         assertEquals(before + count, leader.counter(NodeCounters.Kind.DROP_COUNT), "each is counted once");
     }
 
@@ -324,7 +325,7 @@ class HostileClientTest
             hostile.command(NAME + i % 2, session, 1 + i, 1 + i);
             hostile.poll();
         });
-        TestCluster.await(() -> leader.counter(NodeCounters.Kind.DROP_COUNT) >= before + count);
+        Await.await(() -> leader.counter(NodeCounters.Kind.DROP_COUNT) >= before + count);
         assertEquals(before + count, leader.counter(NodeCounters.Kind.DROP_COUNT), "each is counted once");
     }
 
@@ -334,7 +335,7 @@ class HostileClientTest
         {
             final long heard = hostile.heard();
             hostile.command(NAME, session, sequence, 1);
-            TestCluster.await(() -> hostile.poll() >= 0 && hostile.heard() > heard);
+            Await.await(() -> hostile.poll() >= 0 && hostile.heard() > heard);
         }
     }
 
@@ -349,7 +350,7 @@ class HostileClientTest
             hostile.command(NAME, session, 1 + i % OWN_COMMANDS, 1);
             hostile.poll();
         });
-        TestCluster.await(() -> leader.counter(NodeCounters.Kind.REPEAT_COUNT) >= before + count);
+        Await.await(() -> leader.counter(NodeCounters.Kind.REPEAT_COUNT) >= before + count);
         final long counted = leader.counter(NodeCounters.Kind.REPEAT_COUNT) - before;
         // On a busy machine the other client may send a command again, too.
         final long resent = worker.client.stats().resent() - resentBefore;
@@ -367,7 +368,7 @@ class HostileClientTest
                 hostile.poll();
             }
         });
-        TestCluster.await(() -> 0 == hostile.poll());
+        Await.await(() -> 0 == hostile.poll());
     }
 
     private static long endedCount(final UkehiNode node)
@@ -389,12 +390,12 @@ class HostileClientTest
             hostile.connect(1_000 + first + i, (int)(i % (2 * HostileClient.STREAMS)));
             hostile.poll();
         });
-        TestCluster.await(() -> hostile.poll() >= 0 && 1 == leader.counter(NodeCounters.Kind.SESSION_COUNT));
+        Await.await(() -> hostile.poll() >= 0 && 1 == leader.counter(NodeCounters.Kind.SESSION_COUNT));
         // A node shows its counters one after the other: how many sessions there are before how many have ended.
         final LongSupplier taken = () -> endedCount(leader) - endedBefore - (connected - 1);
         final LongSupplier counted =
             () -> taken.getAsLong() + leader.counter(NodeCounters.Kind.REFUSED_CLIENT_COUNT) - refused;
-        TestCluster.await(() -> counted.getAsLong() >= count);
+        Await.await(() -> counted.getAsLong() >= count);
         assertEquals(count, counted.getAsLong(), "each is counted once");
         assertTrue(taken.getAsLong() >= HALF_OPEN_LIMIT, "as many as there may be");
     }

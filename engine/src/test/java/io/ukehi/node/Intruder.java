@@ -11,6 +11,7 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.CommandEncoder;
 import io.ukehi.codecs.client.CommandRecordEncoder;
@@ -198,7 +199,7 @@ final class Intruder implements AutoCloseable
             endpoint + " " + streamId,
             key -> aeron().addExclusivePublication("aeron:udp?endpoint=" + endpoint, streamId));
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
-        TestCluster.await(() -> publication.offer(buffer, 0, message.length) > 0);
+        Await.await(() -> publication.offer(buffer, 0, message.length) > 0);
     }
 
     /** A datagram that looks like one of Aeron's at first sight. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.peer.IntroductionEncoder;
@@ -151,13 +152,13 @@ class InvalidFramesTest
         sessionId++;
         sendSetup(0, 0);
         final File images = new File(node.context().aeronDirectoryName(), "images");
-        TestCluster.await(() -> 2 == images.list().length);
+        Await.await(() -> 2 == images.list().length);
         final List<File> files = List.of(images.listFiles());
         assertCommits();
         // The driver passes a frame that is shorter than its header.
         send(header(header(new byte[64], 0, HeaderFlyweight.HDR_TYPE_DATA, 0, 16), 32,
             HeaderFlyweight.HDR_TYPE_DATA, 32, 32));
-        TestCluster.await(() -> files.stream().noneMatch(File::exists));
+        Await.await(() -> files.stream().noneMatch(File::exists));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
@@ -119,7 +120,7 @@ class LargeCommandTest
             for (int id = 1; id <= cluster.size(); id++)
             {
                 final UkehiNode node = cluster.node(id);
-                TestCluster.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= applied);
+                Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= applied);
                 assertNull(node.failure());
                 assertEquals(leader.term(), node.term(), "nobody was taken for lost");
             }
@@ -151,12 +152,12 @@ class LargeCommandTest
             for (int id = 1; id <= 3; id++)
             {
                 final UkehiNode node = cluster.node(id);
-                TestCluster.await(() -> UkehiNode.TOO_LARGE == node.offer(command, 0, least + 1));
+                Await.await(() -> UkehiNode.TOO_LARGE == node.offer(command, 0, least + 1));
             }
             final UkehiNode leader = cluster.awaitLeader();
             final long index = leader.submit(command, 0, least).get(10, TimeUnit.SECONDS).index();
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
-            TestCluster.await(() -> 4 == cluster.errors().size());
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            Await.await(() -> 4 == cluster.errors().size());
             assertTrue(cluster.errors().stream().allMatch(
                 error -> error.getMessage().contains(" takes commands of up to ")), () -> cluster.errors().toString());
         }

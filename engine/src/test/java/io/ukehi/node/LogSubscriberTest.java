@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.CommandHeader;
@@ -101,7 +102,7 @@ class LogSubscriberTest
 
     private void awaitLast(final LogSubscriber subscriber, final long index)
     {
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             subscriber.poll(model, 10 * MS);
             return subscriber.nextIndex() > index;
@@ -221,9 +222,9 @@ class LogSubscriberTest
             cluster.settings(context -> context.snapshotEntries(0)).start();
             final List<Long> indexes = put(cluster.awaitLeader(), "a", 50);
             cluster.node(1).takeSnapshot();
-            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= indexes.getLast());
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= indexes.getLast());
             final File snapshots = directory.resolve("node-1").resolve("snapshot").toFile();
-            TestCluster.await(() -> 1 == snapshots.listFiles((parent, name) -> name.endsWith(".note")).length);
+            Await.await(() -> 1 == snapshots.listFiles((parent, name) -> name.endsWith(".note")).length);
             cluster.stop(1);
             cluster.start(1);
             cluster.awaitLeader();

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ukehi.Await;
+import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class MonitoringFilesTest
 {
-    private static final Path FILES = Manual.ROOT.resolve("src/main/dist");
+    private static final Path FILES = Repository.ROOT.resolve("src/main/dist");
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:ukehi|up)[a-z0-9_]*)(?:\\{([^}]*)})?");
     private static final Pattern MATCHER = Pattern.compile("([a-z_]+)(=~?)\"([^\"]*)\"");
     private static final Pattern GROUPING = Pattern.compile("\\bby \\(([^)]*)\\)");
@@ -73,7 +75,7 @@ class MonitoringFilesTest
         {
             final DirectBuffer command = TestCluster.putCommand("key", "value");
             assertTrue(cluster.start().awaitLeader().offer(command, 0, command.capacity()) > 0);
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.ERROR_COUNT, 1));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.ERROR_COUNT, 1));
             final URI uri = URI.create(
                 "http://localhost:" + cluster.node(1).context().ownAddress().clientPort() + "/metrics");
             return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()).body();
@@ -146,7 +148,7 @@ class MonitoringFilesTest
     {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/promtool")), "needs the Debian package prometheus");
         final Process promtool = new ProcessBuilder("/usr/bin/promtool", "test", "rules",
-            Manual.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString())
+            Repository.ROOT.resolve("engine/src/test/resources/prometheus-alerts-test.yml").toString())
             .redirectErrorStream(true).start();
         final String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, promtool.waitFor(), said);

@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ukehi.Repository;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.example.Manual;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ class MonitoringPageTest
     @Test
     void shouldSayWhatToDoForEveryAlert()
     {
-        final String rules = Manual.read(Manual.ROOT.resolve("src/main/dist/prometheus-alerts.yml"));
+        final String rules = Manual.read(Repository.ROOT.resolve("src/main/dist/prometheus-alerts.yml"));
         final List<String> alerts =
             Pattern.compile("- alert: (\\w+)").matcher(rules).results().map(alert -> alert.group(1)).toList();
         assertEquals(alerts, Manual.rows(Manual.section(page, "Alerts")).stream().map(List::getFirst).toList());

@@ -6,15 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.status.CountersReader;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
 class NodeCountersTest
@@ -74,7 +75,7 @@ class NodeCountersTest
                 "ukehi commit-index - cluster 1234605616436508552 group 3 member 2 = 42",
                 seen(other.countersReader()).get(7100 + NodeCounters.Kind.COMMIT_INDEX.ordinal()));
             counters.close();
-            TestCluster.await(() -> 0 == count(other.countersReader()));
+            Await.await(() -> 0 == count(other.countersReader()));
             counters.set(NodeCounters.Kind.COMMIT_INDEX, 43);
         }
     }

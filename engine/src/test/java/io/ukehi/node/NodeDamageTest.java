@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class NodeDamageTest
             flipBits(damaged);
 
             final UkehiNode node = cluster.start(damaged);
-            TestCluster.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= lastIndex &&
+            Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= lastIndex &&
                 NodeRole.FOLLOWER == node.role() && 0 == node.counter(NodeCounters.Kind.DOUBTFUL_TO));
             final List<Throwable> reports = cluster.errors();
             assertEquals(1, reports.size(), reports::toString);
@@ -75,7 +76,7 @@ class NodeDamageTest
         {
             final int damaged = fill(cluster.start());
             flipBits(damaged);
-            TestCluster.await(() -> cluster.node(damaged).counter(NodeCounters.Kind.REPAIR_COUNT) > 0);
+            Await.await(() -> cluster.node(damaged).counter(NodeCounters.Kind.REPAIR_COUNT) > 0);
             assertEquals(1, cluster.node(damaged).counter(NodeCounters.Kind.REPAIR_COUNT));
             assertEquals(1, cluster.errors().size(), cluster.errors()::toString);
             final String report = cluster.errors().getFirst().getMessage();
@@ -97,7 +98,7 @@ class NodeDamageTest
         final int leaderId = leader.context().memberId();
         final int follower = 1 == leaderId ? 2 : 1;
         final long lastIndex = leader.counter(NodeCounters.Kind.LAST_INDEX);
-        TestCluster.await(() -> cluster.node(follower).counter(NodeCounters.Kind.APPLIED_INDEX) == lastIndex);
+        Await.await(() -> cluster.node(follower).counter(NodeCounters.Kind.APPLIED_INDEX) == lastIndex);
         return follower;
     }
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.statemachine.CommandHeader;
@@ -24,12 +25,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.io.TempDir;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Ends of nodes, wanted and unwanted. */
 @Tag("cluster")
@@ -108,7 +109,7 @@ class NodeFailureTest
             {
                 assertTrue(isEndedUncommitted(future), "each behind it ends");
             }
-            TestCluster.await(() -> NodeRole.STOPPED == leader.role());
+            Await.await(() -> NodeRole.STOPPED == leader.role());
             assertInstanceOf(StateMachineException.class, leader.failure());
             assertEquals(-1, leader.leaderId());
             assertEquals(UkehiNode.CLOSED, leader.offer(new UnsafeBuffer(new byte[1]), 0, 1));
@@ -124,7 +125,7 @@ class NodeFailureTest
             assertCloses(leader);
             machines[id] = new Machine();
             final UkehiNode back = cluster.start(id);
-            TestCluster.await(() -> machines[id].count.get() == machines[next.context().memberId()].count.get());
+            Await.await(() -> machines[id].count.get() == machines[next.context().memberId()].count.get());
             assertNull(back.failure());
         }
     }
@@ -163,10 +164,10 @@ class NodeFailureTest
                 }
             }));
             final UkehiNode node = cluster.start(1);
-            TestCluster.await(() -> NodeRole.STOPPED == node.role());
+            Await.await(() -> NodeRole.STOPPED == node.role());
             assertInstanceOf(StateMachineException.class, node.failure());
             // Counted by the thread that ends, after it has said so.
-            TestCluster.await(() -> 1 == node.counter(NodeCounters.Kind.ERROR_COUNT));
+            Await.await(() -> 1 == node.counter(NodeCounters.Kind.ERROR_COUNT));
             assertCloses(node);
         }
     }
@@ -195,7 +196,7 @@ class NodeFailureTest
             assertTrue(TestCluster.put(node, "a", "1").isCommitted());
             assertEquals(10, ends.get());
             assertNull(node.failure());
-            TestCluster.await(() -> 10 == node.counter(NodeCounters.Kind.ERROR_COUNT));
+            Await.await(() -> 10 == node.counter(NodeCounters.Kind.ERROR_COUNT));
         }
     }
 
@@ -217,7 +218,7 @@ class NodeFailureTest
                     thrown.set(ex);
                 }
             }).get(10, TimeUnit.SECONDS);
-            TestCluster.await(() -> null != thrown.get() || NodeRole.STOPPED == node.role());
+            Await.await(() -> null != thrown.get() || NodeRole.STOPPED == node.role());
             // What hangs on the future runs at once, on this thread, if the command was faster than this test.
             if (null != thrown.get())
             {
@@ -295,7 +296,7 @@ class NodeFailureTest
             });
             offering.start();
             submitting.start();
-            TestCluster.await(() -> taken.get() > 20_000);
+            Await.await(() -> taken.get() > 20_000);
             assertCloses(node);
             offering.join();
             submitting.join();
@@ -319,9 +320,9 @@ class NodeFailureTest
                 .stateMachine(new KvStateMachine()).aeronDirectoryName(name)).start();
             assertTrue(TestCluster.put(cluster.awaitLeader(), "a", "1").isCommitted());
             driver.close();
-            TestCluster.await(() -> cluster.errors().size() >= 3);
+            Await.await(() -> cluster.errors().size() >= 3);
             driver = shared();
-            TestCluster.await(() -> isPut(cluster.awaitLeader(), "b"));
+            Await.await(() -> isPut(cluster.awaitLeader(), "b"));
             assertEquals("1", TestCluster.get(cluster.awaitLeader(), "a"));
             for (int id = 1; id <= 3; id++)
             {

@@ -3,6 +3,7 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,10 +15,10 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP endpoint of running members. */
 @Tag("cluster")
@@ -67,7 +68,7 @@ class NodeHttpTest
                 TestCluster.put(leader, "key" + i, "value");
             }
             final long index = leader.counter(NodeCounters.Kind.COMMIT_INDEX);
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
             String digest = null;
             for (int id = 1; id <= 3; id++)
             {
@@ -107,7 +108,7 @@ class NodeHttpTest
             final int otherId = 1 == leaderId ? 2 : 1;
             cluster.stop(6 - leaderId - otherId);
             cluster.stop(leaderId);
-            TestCluster.await(() -> cluster.node(otherId).leaderId() < 0);
+            Await.await(() -> cluster.node(otherId).leaderId() < 0);
             assertEquals(200, ask(cluster, otherId, "/health/live").statusCode());
             assertEquals(503, ask(cluster, otherId, "/health/ready").statusCode());
         }

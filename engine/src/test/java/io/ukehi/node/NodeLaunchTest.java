@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
@@ -73,7 +74,7 @@ class NodeLaunchTest
 
     private static boolean commits(final UkehiNode node) throws Exception
     {
-        TestCluster.await(() -> NodeRole.LEADER == node.role());
+        Await.await(() -> NodeRole.LEADER == node.role());
         return TestCluster.put(node, "a", "1").isCommitted();
     }
 

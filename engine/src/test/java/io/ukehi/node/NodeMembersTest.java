@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ class NodeMembersTest
 
     private static void awaitMembers(final UkehiNode node, final String expected)
     {
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             try
             {
@@ -73,7 +74,7 @@ class NodeMembersTest
     private static void awaitApplied(final UkehiNode node, final UkehiNode leader)
     {
         final long index = leader.counter(NodeCounters.Kind.COMMIT_INDEX);
-        TestCluster.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
+        Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
     }
 
     @Test
@@ -203,7 +204,7 @@ class NodeMembersTest
                 leader.addMember(cluster.address(other).replaceFirst("^[0-9]", "4")).get().code(), "the same ports");
 
             cluster.stop(third);
-            TestCluster.await(() -> leader.members().join().text().contains("silent"));
+            Await.await(() -> leader.members().join().text().contains("silent"));
             final AdminResult refused = leader.removeMember(other).get(10, TimeUnit.SECONDS);
             assertEquals(AdminCode.WOULD_LOSE_QUORUM, refused.code());
             assertTrue(refused.text().contains(" " + third + " do not answer"), refused.text());
@@ -243,9 +244,9 @@ class NodeMembersTest
             awaitApplied(learner, leader);
             assertEquals("1 voter,2 learner", members(leader));
             // The leader also has to tell it that it has lost nothing.
-            TestCluster.await(() -> NodeRole.FOLLOWER == learner.role());
+            Await.await(() -> NodeRole.FOLLOWER == learner.role());
             cluster.stop(1);
-            TestCluster.await(() -> learner.leaderId() < 0);
+            Await.await(() -> learner.leaderId() < 0);
             Thread.sleep(3 * ELECTION_TIMEOUT_MS);
             assertEquals(NodeRole.FOLLOWER, learner.role());
             assertEquals(0, learner.counter(NodeCounters.Kind.ELECTION_COUNT));
@@ -262,13 +263,13 @@ class NodeMembersTest
             TestCluster.put(leader, "key", "value");
             final int wiped = 1 + leader.context().memberId() % 3;
             final int third = 6 - wiped - leader.context().memberId();
-            TestCluster.await(() -> areLogsKnown(cluster));
+            Await.await(() -> areLogsKnown(cluster));
             cluster.stop(wiped);
             IoUtil.delete(directory.resolve("node-" + wiped).toFile(), false);
             final UkehiNode returned = cluster.start(wiped);
             awaitApplied(returned, leader);
-            TestCluster.await(() -> NodeRole.DOUBTFUL == returned.role());
-            TestCluster.await(() -> cluster.errors().stream().anyMatch(
+            Await.await(() -> NodeRole.DOUBTFUL == returned.role());
+            Await.await(() -> cluster.errors().stream().anyMatch(
                 error -> error.getMessage().contains("the log of member " + wiped + " is not the one")));
 
             cluster.stop(third);
@@ -282,7 +283,7 @@ class NodeMembersTest
             cluster.start(leader.context().memberId());
             change(cluster, node -> node.removeMember(wiped));
             change(cluster, node -> node.addMember(cluster.address(wiped)));
-            TestCluster.await(() -> NodeRole.FOLLOWER == returned.role() || NodeRole.LEADER == returned.role());
+            Await.await(() -> NodeRole.FOLLOWER == returned.role() || NodeRole.LEADER == returned.role());
             assertEquals("value", TestCluster.get(cluster.awaitSomeLeader(), "key"));
         }
     }
@@ -294,14 +295,14 @@ class NodeMembersTest
         {
             final UkehiNode leader = cluster.start().awaitLeader();
             final int wiped = 1 + leader.context().memberId() % 3;
-            TestCluster.await(() -> areLogsKnown(cluster));
+            Await.await(() -> areLogsKnown(cluster));
             cluster.stop(wiped);
             IoUtil.delete(directory.resolve("node-" + wiped).toFile(), false);
             final UkehiNode returned = cluster.start(wiped);
-            TestCluster.await(() -> NodeRole.DOUBTFUL == returned.role());
+            Await.await(() -> NodeRole.DOUBTFUL == returned.role());
             change(cluster, node -> node.addLearner(cluster.address(wiped)));
             change(cluster, node -> node.promote(wiped));
-            TestCluster.await(() -> NodeRole.FOLLOWER == returned.role());
+            Await.await(() -> NodeRole.FOLLOWER == returned.role());
             assertEquals("1 voter,2 voter,3 voter", members(cluster.awaitSomeLeader()));
         }
     }
@@ -328,13 +329,13 @@ class NodeMembersTest
             .leaderPriority(3 == context.memberId() ? 10 : 0)))
         {
             cluster.start();
-            TestCluster.await(() -> NodeRole.LEADER == cluster.node(3).role());
+            Await.await(() -> NodeRole.LEADER == cluster.node(3).role());
             TestCluster.put(cluster.node(3), "first", "value");
             cluster.stop(3);
             final UkehiNode other = cluster.awaitLeader();
             TestCluster.put(other, "second", "value");
             final UkehiNode preferred = cluster.start(3);
-            TestCluster.await(() -> NodeRole.LEADER == preferred.role());
+            Await.await(() -> NodeRole.LEADER == preferred.role());
             assertEquals(3, cluster.awaitLeader().context().memberId());
             assertEquals("value", TestCluster.get(preferred, "first"));
             assertEquals("value", TestCluster.get(preferred, "second"));

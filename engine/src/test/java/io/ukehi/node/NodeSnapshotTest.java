@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.UkehiClient;
@@ -76,7 +77,7 @@ class NodeSnapshotTest
                 .snapshotEntries(50).snapshotLogPercent(0).snapshotTailEntries(0).snapshotLagEntries(0)
                 .stateMachine(new Unsliced(wrong))).start();
             final Set<Integer> leaders = new HashSet<>();
-            TestCluster.await(() ->
+            Await.await(() ->
             {
                 final UkehiNode leader = cluster.awaitLeader();
                 leaders.add(leader.context().memberId());
@@ -158,10 +159,10 @@ class NodeSnapshotTest
             final int away = 1 + leader.context().memberId() % 3;
             cluster.stop(away);
             putAll(leader, "b", 6_000);
-            TestCluster.await(() -> leader.counter(NodeCounters.Kind.FIRST_INDEX) > 1_000);
+            Await.await(() -> leader.counter(NodeCounters.Kind.FIRST_INDEX) > 1_000);
             final UkehiNode back = cluster.start(away);
             putAll(leader, "c", 500);
-            TestCluster.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
             assertTrue(back.counter(NodeCounters.Kind.FIRST_INDEX) > 1_000, "it began behind a snapshot");
             assertTrue(leader.counter(NodeCounters.Kind.SNAPSHOT_SENT_BYTES) > 500_000);
@@ -173,7 +174,7 @@ class NodeSnapshotTest
             final UkehiNode next = cluster.awaitLeader();
             assertEquals("c7-".repeat(60), TestCluster.get(next, "key-7"));
             assertEquals("b4999-".repeat(60), TestCluster.get(next, "key-999"));
-            TestCluster.await(() -> cluster.node(away).counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> cluster.node(away).counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 next.counter(NodeCounters.Kind.APPLIED_INDEX));
             assertEquals(List.of(), cluster.errors());
         }
@@ -189,7 +190,7 @@ class NodeSnapshotTest
             putAll(node, "x", 50);
             assertEquals(0, node.counter(NodeCounters.Kind.SNAPSHOT_INDEX));
             node.takeSnapshot();
-            TestCluster.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= 50);
+            Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= 50);
             putAll(node, "y", 50);
             assertEquals(-1, node.counter(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES));
             final String endpoint = "1=" + node.context().ownAddress().clientEndpoint();
@@ -197,7 +198,7 @@ class NodeSnapshotTest
                 new ClientContext().embeddedDriver(true).endpoints(endpoint)))
             {
                 assertEquals(AdminCode.STARTED, client.takeSnapshot(1, TimeUnit.SECONDS.toNanos(5)));
-                TestCluster.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= 100);
+                Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= 100);
                 final MemberSnapshots snapshots = client.status(1, TimeUnit.SECONDS.toNanos(5)).snapshots();
                 assertTrue(snapshots.index() >= 100, snapshots.toString());
                 assertEquals(MemberSnapshots.NONE, snapshots.receivedPercent());
@@ -216,7 +217,7 @@ class NodeSnapshotTest
             final UkehiNode leader = cluster.awaitLeader();
             putAll(leader, "a", 4_000);
             final int struck = 1 + leader.context().memberId() % 3;
-            TestCluster.await(() -> cluster.node(struck).counter(NodeCounters.Kind.FIRST_INDEX) > 1_000);
+            Await.await(() -> cluster.node(struck).counter(NodeCounters.Kind.FIRST_INDEX) > 1_000);
             cluster.stop(struck);
             damageSnapshots(directory.resolve("node-" + struck).resolve("snapshot"));
             assertThrows(StorageException.class, () -> cluster.start(struck));
@@ -225,18 +226,18 @@ class NodeSnapshotTest
                 .corruptionPolicy(CorruptionPolicy.TRUNCATE_TO_LAST_GOOD)
                 .snapshotEntries(500).snapshotTailEntries(0).snapshotLagEntries(0));
             final UkehiNode back = cluster.start(struck);
-            TestCluster.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
-            TestCluster.await(() -> 0 == back.counter(NodeCounters.Kind.DOUBTFUL_TO));
+            Await.await(() -> 0 == back.counter(NodeCounters.Kind.DOUBTFUL_TO));
             assertTrue(back.counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
             putAll(leader, "b", 10);
-            TestCluster.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
             cluster.stop(struck);
             final UkehiNode again = cluster.start(struck);
-            TestCluster.await(() -> again.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> again.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
-            TestCluster.await(() -> NodeRole.FOLLOWER == again.role());
+            Await.await(() -> NodeRole.FOLLOWER == again.role());
         }
     }
 

@@ -1,15 +1,15 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.Await;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.log.OlderFixtures;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ class OlderDirectoryTest
             copy(name, directory.resolve("node-" + id));
         }
         final List<List<String>> applied = new ArrayList<>();
-        final List<String> listed = Files.readAllLines(fixture(name + ".entries.txt"));
+        final List<String> listed = Files.readAllLines(OlderFixtures.resource(name + ".entries.txt"));
         try (TestCluster cluster = new TestCluster(directory, 3).settings(context ->
         {
             final List<String> lines = Collections.synchronizedList(new ArrayList<>());
@@ -62,7 +62,7 @@ class OlderDirectoryTest
                 for (int id = 1; id <= 3; id++)
                 {
                     final UkehiNode node = cluster.node(id);
-                    TestCluster.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= last);
+                    Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= last);
                 }
                 for (int id = 1; id <= 3; id++)
                 {
@@ -106,7 +106,7 @@ class OlderDirectoryTest
     private static void copy(final String name, final Path target) throws IOException
     {
         Files.createDirectories(target);
-        try (Stream<Path> files = Files.list(fixture(name)))
+        try (Stream<Path> files = Files.list(OlderFixtures.resource(name)))
         {
             for (final Path file : files.toList())
             {
@@ -117,25 +117,12 @@ class OlderDirectoryTest
 
     private static void assertUnchanged(final String name, final Path node) throws IOException
     {
-        try (Stream<Path> files = Files.list(fixture(name)))
+        try (Stream<Path> files = Files.list(OlderFixtures.resource(name)))
         {
             for (final Path file : files.toList())
             {
                 assertEquals(-1, Files.mismatch(file, node.resolve(file.getFileName())), file::toString);
             }
-        }
-    }
-
-    private static Path fixture(final String name)
-    {
-        try
-        {
-            assertNotNull(OlderDirectoryTest.class.getResource("/wal/" + name));
-            return Path.of(OlderDirectoryTest.class.getResource("/wal/" + name).toURI());
-        }
-        catch (final URISyntaxException ex)
-        {
-            throw new IllegalStateException(ex);
         }
     }
 }

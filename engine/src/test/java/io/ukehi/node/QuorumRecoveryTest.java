@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
@@ -48,7 +49,7 @@ class QuorumRecoveryTest
         for (int id = 1; id <= 3; id++)
         {
             final UkehiNode node = cluster.node(id);
-            TestCluster.await(() -> node.members().join().text().split("log:").length > 3);
+            Await.await(() -> node.members().join().text().split("log:").length > 3);
         }
     }
 
@@ -64,9 +65,9 @@ class QuorumRecoveryTest
             final UkehiNode leader = cluster.awaitLeader();
             TestCluster.put(leader, "key", "later");
             final long index = TestCluster.put(leader, "key", "last").index();
-            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
             cluster.node(1).takeSnapshot();
-            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= index);
             cluster.stop(1);
             cluster.stop(2);
             IoUtil.delete(directory.resolve("node-3/snapshot").toFile(), false);
@@ -79,7 +80,7 @@ class QuorumRecoveryTest
             }
             assertTrue(recover(3).index() > index);
             final UkehiNode alone = cluster.start(3);
-            TestCluster.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> NodeRole.LEADER == alone.role());
             assertEquals("last", TestCluster.get(alone, "key"));
         }
     }
@@ -94,7 +95,7 @@ class QuorumRecoveryTest
             TestCluster.put(cluster.start().awaitLeader(), "key", "value");
             awaitMembersInLog(cluster);
             final long index = cluster.awaitLeader().counter(NodeCounters.Kind.COMMIT_INDEX);
-            TestCluster.await(() -> cluster.node(1).counter(NodeCounters.Kind.DURABLE_INDEX) >= index);
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.DURABLE_INDEX) >= index);
             for (int id = 1; id <= 3; id++)
             {
                 cluster.stop(id);
@@ -103,7 +104,7 @@ class QuorumRecoveryTest
             assertArrayEquals(new int[]{1, 2, 3}, result.before().voters());
 
             final UkehiNode alone = cluster.start(1);
-            TestCluster.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> NodeRole.LEADER == alone.role());
             assertTrue(alone.term() > result.term());
             assertEquals("value", TestCluster.get(alone, "key"));
             assertEquals(1, alone.members().join().text().split(",").length);
@@ -111,7 +112,7 @@ class QuorumRecoveryTest
             final long term = alone.term();
             cluster.start(2);
             cluster.start(3);
-            TestCluster.await(() -> NodeRole.LEADER == cluster.node(2).role() ||
+            Await.await(() -> NodeRole.LEADER == cluster.node(2).role() ||
                 NodeRole.LEADER == cluster.node(3).role());
             TestCluster.put(alone, "key", "another");
             Thread.sleep(1_000);
@@ -124,7 +125,7 @@ class QuorumRecoveryTest
             final UkehiNode newcomer = cluster.start(4);
             final AdminResult added = alone.addMember(cluster.address(4)).get(30, TimeUnit.SECONDS);
             assertEquals(AdminCode.DONE, added.code(), added.text());
-            TestCluster.await(() -> newcomer.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> newcomer.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 alone.counter(NodeCounters.Kind.APPLIED_INDEX));
         }
     }
@@ -147,7 +148,7 @@ class QuorumRecoveryTest
             assertEquals(first.term(), second.term());
             assertNotEquals(first.incarnation(), second.incarnation());
             final UkehiNode alone = cluster.start(2);
-            TestCluster.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> NodeRole.LEADER == alone.role());
             TestCluster.put(alone, "key", "another");
         }
     }
@@ -175,7 +176,7 @@ class QuorumRecoveryTest
         {
             for (final UkehiNode group : List.of(groups.group(0), groups.group(1)))
             {
-                TestCluster.await(() -> NodeRole.LEADER == group.role());
+                Await.await(() -> NodeRole.LEADER == group.role());
                 TestCluster.put(group, "key", "value");
             }
         }
@@ -193,7 +194,7 @@ class QuorumRecoveryTest
     private static UkehiNode startAlone(final TestCluster cluster)
     {
         final UkehiNode node = cluster.start(1);
-        TestCluster.await(() -> NodeRole.LEADER == node.role());
+        Await.await(() -> NodeRole.LEADER == node.role());
         return node;
     }
 }

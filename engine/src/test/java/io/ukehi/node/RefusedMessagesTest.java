@@ -4,8 +4,9 @@ import static io.ukehi.internal.raft.Messages.heartbeat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,8 +33,8 @@ class RefusedMessagesTest
         context.conclude();
         try (NodeParts parts = new NodeParts(context, null).launch(); HttpClient http = HttpClient.newHttpClient())
         {
-            TestCluster.await(() -> NodeRole.LEADER.value() == parts.counters.get(NodeCounters.Kind.ROLE));
-            parts.agent.visit(replica ->
+            Await.await(() -> NodeRole.LEADER.value() == parts.counters.get(NodeCounters.Kind.ROLE));
+            parts.agent.execute(replica ->
             {
                 for (int i = 0; i < 100; i++)
                 {
@@ -41,7 +42,7 @@ class RefusedMessagesTest
                 }
                 replica.raft().step(heartbeat(2, replica.raft().term(), 1, 0));
             });
-            TestCluster.await(() -> 101 == parts.counters.get(NodeCounters.Kind.DROP_COUNT));
+            Await.await(() -> 101 == parts.counters.get(NodeCounters.Kind.DROP_COUNT));
 
             final List<Throwable> errors = cluster.errors();
             assertEquals(LimitedReports.BURST + 1, errors.size());

@@ -3,8 +3,9 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -105,7 +106,7 @@ class RulesVersionTest
 
     private void awaitTotals(final long total)
     {
-        TestCluster.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> total == sum.total));
+        Await.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> total == sum.total));
     }
 
     private void upgrade(final TestCluster cluster, final int id, final int version)
@@ -128,14 +129,14 @@ class RulesVersionTest
             awaitTotals(11);
 
             upgrade(cluster, 3, 2);
-            TestCluster.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> 2 == sum.inForce));
+            Await.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> 2 == sum.inForce));
             add(cluster.awaitLeader(), 100);
             awaitTotals(311);
 
             cluster.stop(3);
             programs[3] = 1;
             final UkehiNode older = cluster.start(3);
-            TestCluster.await(() -> null != older.failure());
+            Await.await(() -> null != older.failure());
             assertTrue(older.failure().getMessage().contains(
                 "follows version 2 of the state machine's rules, and this program knows versions up to 1"),
                 older.failure().getMessage());
@@ -151,7 +152,7 @@ class RulesVersionTest
         try (TestCluster cluster = new TestCluster(directory, 3).settings(this::configure))
         {
             add(cluster.start().awaitLeader(), 0);
-            TestCluster.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> 1 == sum.inForce));
+            Await.await(() -> Arrays.stream(sums).skip(1).allMatch(sum -> 1 == sum.inForce));
             add(cluster.awaitLeader(), 1);
             awaitTotals(2);
             for (int id = 1; id <= 3; id++)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
@@ -51,7 +52,7 @@ class SecondSiteTest
         for (int id = 2; id <= 4; id++)
         {
             final long index = TestCluster.put(first, "key" + id, "x".repeat(2000)).index();
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
             cluster.stop(id);
         }
         TestCluster.put(first, "lost", "value");
@@ -117,14 +118,14 @@ class SecondSiteTest
 
         final long term = leader.term();
         final UkehiNode old = cluster.start(1);
-        TestCluster.await(() -> NodeRole.LEADER == old.role() && leader.counter(NodeCounters.Kind.DROP_COUNT) > 0);
+        Await.await(() -> NodeRole.LEADER == old.role() && leader.counter(NodeCounters.Kind.DROP_COUNT) > 0);
         assertTrue(term - old.term() > 1_000_000, "fencing tokens of the old site are lower");
         final long oldIdentity = identityOf(1);
 
         cluster.start(5);
         assertEquals(AdminCode.DONE, leader.addLearner(cluster.address(5)).get(30, TimeUnit.SECONDS).code());
         final long index = TestCluster.put(leader, "key", "new").index();
-        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+        Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
         assertEquals(term, leader.term());
         final long identity = identityOf(5);
         assertTrue(0 != identity && oldIdentity != identity);
@@ -158,14 +159,14 @@ class SecondSiteTest
         cluster.start(1);
         IntStream.of(2, 3, 4).forEach(cluster::start);
         final long index = TestCluster.put(cluster.awaitLeader(), "old", "value").index();
-        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+        Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
         IntStream.of(1, 2, 3, 4).forEach(cluster::stop);
         IntStream.of(2, 3, 4).forEach(id -> incarnation = recover(id, "2,3,4", "today"));
         final Path unreached = Files.createDirectory(directory.resolve("unreached"));
         copyLog(directory.resolve("node-3"), unreached);
         IntStream.of(2, 3, 4).forEach(cluster::start);
         final long newIndex = TestCluster.put(cluster.awaitLeader(), "new", "value").index();
-        TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, newIndex));
+        Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, newIndex));
         IntStream.of(3, 2, 4).forEach(cluster::stop);
         copyLog(unreached, directory.resolve("node-3"));
 

@@ -1,6 +1,6 @@
 package io.ukehi.node;
 
-import static io.ukehi.node.TestCluster.await;
+import static io.ukehi.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,7 +22,7 @@ import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Pki;
 import io.ukehi.internal.transport.AeronGatewayPort;
 import io.ukehi.internal.transport.ClientGateway;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -11,17 +12,17 @@ import io.ukehi.statemachine.StateMachine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.io.TempDir;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A command that takes several election timeouts. */
 @Tag("cluster")
@@ -78,18 +79,18 @@ class SlowCommandTest
             final long index = 1 + leader.submit(new UnsafeBuffer(new byte[1]), 0, 1).get().index();
             final int leadersBefore = leaders.get();
             leader.submit(new UnsafeBuffer(new byte[SLOW_LENGTH]), 0, SLOW_LENGTH);
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
             for (int id = 1; id <= 3; id++)
             {
                 final Queue<Throwable> told = errors.get(id);
-                TestCluster.await(() -> told.stream().anyMatch(SlowCommandException.class::isInstance));
+                Await.await(() -> told.stream().anyMatch(SlowCommandException.class::isInstance));
                 final SlowCommandException slow = (SlowCommandException)told.stream()
                     .filter(SlowCommandException.class::isInstance).findFirst().orElseThrow();
                 assertEquals(index, slow.index());
                 assertTrue(slow.getMessage().contains(Machine.class.getName() + ".onCommand("), slow::getMessage);
                 assertNull(cluster.node(id).failure());
             }
-            TestCluster.await(() -> cluster.awaitLeader().submit(new UnsafeBuffer(new byte[1]), 0, 1)
+            Await.await(() -> cluster.awaitLeader().submit(new UnsafeBuffer(new byte[1]), 0, 1)
                 .handle((result, refusal) -> null == refusal && result.isCommitted()).join());
             // Members that took one another for dead meanwhile would elect somebody else by then.
             Thread.sleep(TimeUnit.NANOSECONDS.toMillis(3 * TIMEOUT_NS));

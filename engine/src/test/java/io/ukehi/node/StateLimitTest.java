@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvStatus;
@@ -57,7 +58,7 @@ class StateLimitTest
             for (int id = 1; id <= 3; id++)
             {
                 final int next = id;
-                TestCluster.await(() ->
+                Await.await(() ->
                 {
                     final UkehiNode leader = cluster.awaitLeader();
                     leader.transferLeadership(next);
@@ -74,7 +75,7 @@ class StateLimitTest
             cluster.stop(3);
             capacities[3] = LEAST - 1;
             cluster.start(3);
-            TestCluster.await(() -> cluster.errors().stream().anyMatch(
+            Await.await(() -> cluster.errors().stream().anyMatch(
                 error -> error.getMessage().startsWith("member 3 has memory for ")));
             assertEquals(KvStatus.FULL, statusOf(TestCluster.put(cluster.awaitLeader(), "another", VALUE)));
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.statemachine.CommandHeader;
@@ -148,7 +149,7 @@ class StateMachineEventsTest
 
     private void pollUntil(final UkehiClient client, final BooleanSupplier condition)
     {
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             client.poll((id, outcome, code, index, token, buffer, offset, length) ->
                 received.add(outcome + " " + (0 == length ? "" : buffer.getStringWithoutLengthAscii(offset, length))));
@@ -186,7 +187,7 @@ class StateMachineEventsTest
             cluster.stop(1);
             final long index = cluster.start(1).submit(("close " + client.sessionId()).getBytes()).get().index();
             cluster.node(1).takeSnapshot();
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
             cluster.stop(1);
             cluster.start(1);
             pollUntil(client, () -> 1 == client.stats().sessionsShutOut());
@@ -202,7 +203,7 @@ class StateMachineEventsTest
             UkehiClient silent = connect(cluster.awaitLeader()))
         {
             connect(cluster.node(1)).close();
-            TestCluster.await(() -> 3 == events().size());
+            Await.await(() -> 3 == events().size());
             assertTrue(silent.sessionId() > 0);
             assertEquals(Set.of("term 1", "CLOSED_BY_CLIENT", "EXPIRED"), Set.copyOf(events()));
         }
@@ -218,12 +219,12 @@ class StateMachineEventsTest
             node.submit("first".getBytes()).get();
             machine.isSnapshotFailing = true;
             node.takeSnapshot();
-            TestCluster.await(() -> 1 == machine.snapshotCount.get());
+            Await.await(() -> 1 == machine.snapshotCount.get());
             final long index = node.submit("second".getBytes()).get().index();
             assertEquals(0, node.counter(NodeCounters.Kind.SNAPSHOT_INDEX));
             machine.isSnapshotFailing = false;
             node.takeSnapshot();
-            TestCluster.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.ukehi.node;
 
+import static io.ukehi.Await.await;
+
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
@@ -13,8 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,8 +22,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Nodes with the key-value store in this process, on loopback ports that were free a moment ago. */
 public final class TestCluster implements AutoCloseable
 {
-    private static final long AWAIT_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
-
     private final Path directory;
     private final String members;
     private final String[] addresses;
@@ -213,20 +211,6 @@ public final class TestCluster implements AutoCloseable
             }
         }
         return true;
-    }
-
-    public static void await(final BooleanSupplier condition)
-    {
-        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean())
-        {
-            if (System.nanoTime() - deadlineNs > 0)
-            {
-                throw new AssertionError("it did not happen within 20 seconds");
-            }
-            // Spinning would take one of few cores from the nodes.
-            LockSupport.parkNanos(AWAIT_INTERVAL_NS);
-        }
     }
 
     static CommandResult put(final UkehiNode node, final String key, final String value) throws Exception

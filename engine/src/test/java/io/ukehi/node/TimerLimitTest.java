@@ -3,6 +3,7 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -75,14 +76,14 @@ class TimerLimitTest
 
     private static void awaitAll(final TestCluster cluster, final NodeCounters.Kind kind, final long value)
     {
-        TestCluster.await(
+        Await.await(
             () -> IntStream.rangeClosed(1, cluster.size()).allMatch(id -> value == cluster.node(id).counter(kind)));
     }
 
     private static void takeSnapshot(final UkehiNode node)
     {
         node.takeSnapshot();
-        TestCluster.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
+        Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
     }
 
     @Test

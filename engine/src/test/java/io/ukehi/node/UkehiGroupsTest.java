@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.kv.KvClient;
 import io.ukehi.log.StorageException;
 import io.ukehi.partition.GroupClients;
@@ -59,7 +60,7 @@ class UkehiGroupsTest
         try (GroupsCluster cluster = new GroupsCluster(directory, 3, 2).start())
         {
             // Each group has a leader of its own, on another machine.
-            TestCluster.await(() -> 1 == cluster.leaderOf(0) && 2 == cluster.leaderOf(1));
+            Await.await(() -> 1 == cluster.leaderOf(0) && 2 == cluster.leaderOf(1));
             try (GroupClients clients = cluster.connect())
             {
                 final KeyRouter<KvClient> stores = clients.router(KvClient::new);
@@ -69,7 +70,7 @@ class UkehiGroupsTest
                 assertHolds(stores, "b");
                 assertNotEquals(2, cluster.leaderOf(1));
                 cluster.start(2);
-                TestCluster.await(() -> 2 == cluster.leaderOf(1));
+                Await.await(() -> 2 == cluster.leaderOf(1));
                 assertHolds(stores, "b");
                 assertEquals(KEYS, new KvClient(clients.client(0)).scan("key ", 2 * KEYS).size() +
                     new KvClient(clients.client(1)).scan("key ", 2 * KEYS).size());
@@ -117,8 +118,8 @@ class UkehiGroupsTest
             for (int id = 1; id <= cluster.size(); id++)
             {
                 final UkehiGroups member = cluster.member(id);
-                TestCluster.await(() -> WaitingNodeTest.cyclesOf(member.group(0)) < WaitingNodeTest.MAX_CYCLES);
-                TestCluster.await(() -> WaitingNodeTest.cyclesOf(member.group(1)) < WaitingNodeTest.MAX_CYCLES);
+                Await.await(() -> WaitingNodeTest.cyclesOf(member.group(0)) < WaitingNodeTest.MAX_CYCLES);
+                Await.await(() -> WaitingNodeTest.cyclesOf(member.group(1)) < WaitingNodeTest.MAX_CYCLES);
             }
             assertEquals(List.of(), cluster.errors());
         }
@@ -135,7 +136,7 @@ class UkehiGroupsTest
             cluster.awaitLeader(0);
             cluster.awaitLeader(1);
             IoUtil.delete(files, false);
-            TestCluster.await(files::exists);
+            Await.await(files::exists);
             try (GroupClients clients = cluster.connect())
             {
                 final KeyRouter<KvClient> stores = clients.router(KvClient::new);
@@ -220,7 +221,7 @@ class UkehiGroupsTest
             while (!failing.isStopped())
             {
                 failing.submit(TestCluster.putCommand("a", value), 0, TestCluster.putCommand("a", value).capacity());
-                TestCluster.await(() -> failing.isStopped() || 0 == failing.counter(NodeCounters.Kind.PENDING_COUNT));
+                Await.await(() -> failing.isStopped() || 0 == failing.counter(NodeCounters.Kind.PENDING_COUNT));
             }
             assertInstanceOf(StorageException.class, member.failure());
             assertTrue(cluster.errors().contains(member.failure()));
@@ -248,7 +249,7 @@ class UkehiGroupsTest
         {
             TestCluster.put(cluster.awaitLeader(1), "a", "1");
             cluster.awaitLeader(0);
-            TestCluster.await(() -> isReady(cluster));
+            Await.await(() -> isReady(cluster));
             assertTrue(ask(cluster, "/status").contains("\"groups\":2"));
             assertTrue(ask(cluster, "/groups/1/status").contains("\"groupId\":1,"));
             assertEquals("the member has 2 groups\n", ask(cluster, "/groups/2/status"));

@@ -5,14 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.log.Durability;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -65,7 +66,7 @@ class UkehiNodeTest
             assertEquals("1", TestCluster.get(next, "a"));
             assertTrue(TestCluster.put(next, "a", "2").isCommitted());
             final UkehiNode back = cluster.start(leader.context().memberId());
-            TestCluster.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
+            Await.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 next.counter(NodeCounters.Kind.APPLIED_INDEX));
             assertNull(back.failure());
             assertEquals(List.of(), cluster.errors());

@@ -3,6 +3,7 @@ package io.ukehi.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.thread.HelperIdle;
@@ -40,7 +41,7 @@ class WaitingNodeTest
             for (int id = 1; id <= cluster.size(); id++)
             {
                 final UkehiNode node = cluster.node(id);
-                TestCluster.await(() -> cyclesOf(node) < MAX_CYCLES);
+                Await.await(() -> cyclesOf(node) < MAX_CYCLES);
             }
             assertTrue(TestCluster.put(cluster.awaitLeader(), "a", "2").isCommitted());
             assertEquals(List.of(), cluster.errors());
@@ -72,8 +73,8 @@ class WaitingNodeTest
             cluster.settings(context -> context.stateMachine(machine)).start();
             final UkehiNode node = cluster.awaitLeader();
             // For its first second a node polls anyway.
-            TestCluster.await(() -> cyclesOf(node) < 2 * WINDOW_MS);
-            TestCluster.await(() -> cyclesOf(node) > WINDOW_MS / 3);
+            Await.await(() -> cyclesOf(node) < 2 * WINDOW_MS);
+            Await.await(() -> cyclesOf(node) > WINDOW_MS / 3);
         }
     }
 
@@ -107,7 +108,7 @@ class WaitingNodeTest
                 store.put("a", "0");
                 for (int i = 1; i <= 3; i++)
                 {
-                    TestCluster.await(() -> cyclesOf(node) < MAX_CYCLES);
+                    Await.await(() -> cyclesOf(node) < MAX_CYCLES);
                     store.put("a", Integer.toString(i));
                     assertEquals(Integer.toString(i), store.get("a"));
                 }

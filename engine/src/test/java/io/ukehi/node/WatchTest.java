@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
@@ -66,7 +67,7 @@ class WatchTest
 
     private static void await(final UkehiClient client, final Changes changes, final String... expected)
     {
-        TestCluster.await(() ->
+        Await.await(() ->
         {
             client.poll((id, outcome, code, index, token, buffer, offset, length) -> {});
             return changes.heard.size() >= expected.length;
@@ -130,7 +131,7 @@ class WatchTest
                     store.put("a", "v" + i);
                 }
                 store.watch("a", revision, changes);
-                TestCluster.await(() ->
+                Await.await(() ->
                 {
                     client.poll((id, outcome, code, index, token, buffer, offset, length) -> {});
                     return changes.heard.contains("a=v20");
@@ -149,7 +150,7 @@ class WatchTest
         {
             final KvClient store = new KvClient(client);
             store.watch("a", Long.MAX_VALUE, new Changes());
-            assertThrows(OtherHistoryException.class, () -> TestCluster.await(() -> store.put("b", "1") < 0));
+            assertThrows(OtherHistoryException.class, () -> Await.await(() -> store.put("b", "1") < 0));
             assertEquals("1", store.get("b"));
         }
     }

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.Repository;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import javax.tools.ToolProvider;
 final class MutantLoader extends ClassLoader
 {
     private static final String PACKAGE = "io.ukehi.";
+    private static final List<Path> SOURCES = Repository.sources("main");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     /** Opens the class path once for all mutants. */
     private static final JavaFileManager FILES = COMPILER.getStandardFileManager(null, null, StandardCharsets.UTF_8);
@@ -35,15 +37,9 @@ final class MutantLoader extends ClassLoader
     MutantLoader(final Mutant mutant) throws IOException
     {
         super(MutantLoader.class.getClassLoader());
-        final Path path = sourceDirectory().resolve(mutant.file() + ".java");
+        final Path path = SOURCES.stream().filter(file -> file.endsWith("io/ukehi/" + mutant.file() + ".java"))
+            .findFirst().orElseThrow(() -> new IllegalStateException("there is no class " + mutant.file()));
         compile(mutant, mutant.applyTo(Files.readString(path)));
-    }
-
-    /** Tests are run in the module's directory, or in the one above. */
-    private static Path sourceDirectory()
-    {
-        final Path inModule = Path.of("src/main/java/io/ukehi");
-        return Files.isDirectory(inModule) ? inModule : Path.of("engine").resolve(inModule);
     }
 
     private void compile(final Mutant mutant, final String source)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class RuleTableTest
 {
     private static final Path RESOURCES = Path.of("src/test/resources");
+    private static final Path SCENARIOS = Path.of("core/src/test/resources/scenarios");
 
     private static Set<String> namesIn(final Path directory) throws IOException
     {
@@ -31,8 +33,9 @@ class RuleTableTest
     @Test
     void shouldNameTheClassAndTheTestsOfEachRule() throws IOException
     {
-        final Set<String> classes = namesIn(Path.of("src"));
-        final Set<Integer> played = namesIn(RESOURCES.resolve("scenarios")).stream()
+        final Set<String> classes = Stream.of("main", "test").flatMap(kind -> Repository.sources(kind).stream())
+            .map(file -> file.getFileName().toString()).collect(Collectors.toSet());
+        final Set<Integer> played = namesIn(SCENARIOS).stream()
             .map(name -> Integer.valueOf(name.substring(0, 2))).collect(Collectors.toCollection(TreeSet::new));
         final Set<Integer> planted = MutantCatalogue.all().stream().map(Mutant::row)
             .collect(Collectors.toCollection(TreeSet::new));

@@ -8,7 +8,7 @@ import io.ukehi.internal.cli.common.StandardOutput;
 import io.ukehi.internal.cli.kv.ScanCommand;
 import io.ukehi.internal.cli.load.LoadObserver;
 import io.ukehi.internal.cli.trial.DemoLoad;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

@@ -1,2 +1,2 @@
-/** Asks the operating system for exclusive locks on files, and for the limits of this process. */
+/** Asks the operating system for exclusive locks on files, for free ports, and for the limits of this process. */
 package io.ukehi.internal.os;

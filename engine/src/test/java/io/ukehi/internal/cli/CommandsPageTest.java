@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.kv.KvCodec;
@@ -116,7 +117,7 @@ class CommandsPageTest
 
     private static String othersOptions()
     {
-        final Path benchmarks = Manual.ROOT.resolve("benchmarks/src/main/java/io/ukehi/benchmarks/cluster");
+        final Path benchmarks = Repository.ROOT.resolve("benchmarks/src/main/java/io/ukehi/benchmarks/cluster");
         try (Stream<Path> files = Files.walk(benchmarks))
         {
             return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)
@@ -124,7 +125,7 @@ class CommandsPageTest
                 // "bench load" shares its options with "load".
                 commandLine().getSubcommands().get("load").getCommandSpec().optionsMap().keySet().stream()
                     .collect(Collectors.joining("\"\"", "\"", "\"")) +
-                Manual.read(Manual.ROOT.resolve("engine/src/test/java/io/ukehi/sim/Simulate.java"));
+                Manual.read(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/sim/Simulate.java"));
         }
         catch (final IOException ex)
         {
@@ -176,11 +177,11 @@ class CommandsPageTest
         assertEquals(List.of(), found("\\./ukehi |src/main/|ukehi (bench|simulate)", page));
         for (final String file : found("(?<=conf/)[\\w.-]+|[\\w-]+\\.(yml|yaml|json)", page))
         {
-            assertTrue(Files.exists(Manual.ROOT.resolve("src/main/dist").resolve(file)), file);
+            assertTrue(Files.exists(Repository.ROOT.resolve("src/main/dist").resolve(file)), file);
         }
-        final String layout = Manual.read(Manual.ROOT.resolve("src/packages/pom.xml")) +
-            Manual.read(Manual.ROOT.resolve("src/main/dist/ukehi.service")) +
-            Manual.read(Manual.ROOT.resolve("src/packages/deb/postinst"));
+        final String layout = Manual.read(Repository.ROOT.resolve("src/packages/pom.xml")) +
+            Manual.read(Repository.ROOT.resolve("src/main/dist/ukehi.service")) +
+            Manual.read(Repository.ROOT.resolve("src/packages/deb/postinst"));
         for (final String directory : found("/(etc|usr|var)/([a-z]+/)*ukehi\\b", page))
         {
             assertTrue(layout.contains(directory), directory);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.offline.WalReport;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.kv.KvClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;

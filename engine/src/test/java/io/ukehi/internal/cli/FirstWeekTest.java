@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.Await;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
-import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
 import java.net.DatagramPacket;
@@ -50,7 +50,7 @@ class FirstWeekTest
             .dataDirectoryName(directory.toString())
             .errorHandler(errors::add)
             .stateMachine(stateMachine));
-        TestCluster.await(node::isLeader);
+        Await.await(node::isLeader);
         return node;
     }
 

@@ -10,7 +10,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.cli.common.ClusterOptions;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.StorageException;

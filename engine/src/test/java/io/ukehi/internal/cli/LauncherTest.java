@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class LauncherTest
 {
-    private static final Path LAUNCHER = Path.of(System.getProperty("basedir", "."), "..", "ukehi");
+    private static final Path LAUNCHER = Repository.ROOT.resolve("ukehi");
 
     private static final String JDK = System.getProperty("java.home");
 

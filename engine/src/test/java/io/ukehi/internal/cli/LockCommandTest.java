@@ -9,7 +9,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvLock;
 import io.ukehi.kv.KvStateMachine;

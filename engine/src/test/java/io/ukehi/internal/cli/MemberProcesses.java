@@ -6,7 +6,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.partition.GroupClients;
 import java.io.File;

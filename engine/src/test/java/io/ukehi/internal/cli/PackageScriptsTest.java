@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ class PackageScriptsTest
         tool("adduser", "");
         tool("ukehi", "");
         tool("systemctl", "case $1 in *restart) " + restart + ";; esac");
-        final String script = Manual.read(Manual.ROOT.resolve("src/packages/deb/postinst"))
+        final String script = Manual.read(Repository.ROOT.resolve("src/packages/deb/postinst"))
             .replace("/run/systemd/system", tools.toString()).replaceAll("timeout \\d+", "timeout 0.5");
         final ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "postinst", "configure", "0.0.9");
         builder.environment().merge("PATH", tools.toString(), (path, own) -> own + ":" + path);

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.AddressFile;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

@@ -7,7 +7,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;

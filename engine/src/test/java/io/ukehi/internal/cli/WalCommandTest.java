@@ -8,18 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.offline.WalReport;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
+import io.ukehi.internal.log.OlderFixtures;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,21 +103,9 @@ class WalCommandTest
         Files.write(directory.resolve(file), bytes);
     }
 
-    private static Path fixture(final String name)
-    {
-        try
-        {
-            return Path.of(WalCommandTest.class.getResource("/wal/" + name).toURI());
-        }
-        catch (final URISyntaxException ex)
-        {
-            throw new IllegalStateException(ex);
-        }
-    }
-
     private static List<String> listed(final String name) throws IOException
     {
-        return Files.readAllLines(fixture(name + ".entries.txt"));
+        return Files.readAllLines(OlderFixtures.resource(name + ".entries.txt"));
     }
 
     private static List<String> entries(final Path of)
@@ -147,7 +135,7 @@ class WalCommandTest
     @Test
     void shouldInspectAMixedDirectory()
     {
-        final String text = run(0, "wal", "inspect", fixture("v1-then-v2").toString());
+        final String text = run(0, "wal", "inspect", OlderFixtures.resource("v1-then-v2").toString());
         assertTrue(text.contains("v1 (older)") && text.contains("packed v2 (older)"), text);
         assertTrue(text.contains("1 to 60, the last of term 5"), text);
     }
@@ -156,7 +144,7 @@ class WalCommandTest
     void shouldVerifyWithoutAnExitCodeWhenNothingIsDamaged()
     {
         assertTrue(run(0, "wal", "verify", directory.toString()).contains("sound: "));
-        assertTrue(run(0, "wal", "verify", fixture("v2").toString()).contains("entries 1 to 60"));
+        assertTrue(run(0, "wal", "verify", OlderFixtures.resource("v2").toString()).contains("entries 1 to 60"));
     }
 
     @Test
@@ -190,9 +178,9 @@ class WalCommandTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldDumpOlderEntriesAsTheyAreListed(final String name) throws IOException
     {
-        assertEquals(listed(name), entries(fixture(name)));
+        assertEquals(listed(name), entries(OlderFixtures.resource(name)));
         final List<String> some = run(
-            0, "wal", "dump", fixture(name).toString(), "--entries", "--from", "10", "--to", "20").lines().toList();
+            0, "wal", "dump", OlderFixtures.resource(name).toString(), "--entries", "--from", "10", "--to", "20").lines().toList();
         assertEquals(listed(name).subList(9, 20), some);
     }
 
@@ -275,13 +263,13 @@ class WalCommandTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldSayThatANodeStartsOnOlderDirectories(final String name) throws IOException
     {
-        copy(fixture(name), target);
+        copy(OlderFixtures.resource(name), target);
         for (final String policy : new String[]{"refuse", "truncate", "alert"})
         {
             final String text = run(0, "wal", "verify", target.toString(), "--policy", policy);
             assertTrue(text.contains("start with entries 1 to 60"), text);
         }
-        assertEquals(contents(fixture(name)), contents(target));
+        assertEquals(contents(OlderFixtures.resource(name)), contents(target));
     }
 
     private static void copy(final Path source, final Path copy) throws IOException
@@ -316,7 +304,7 @@ class WalCommandTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldConvertOlderDirectoriesIntoWhatANodeStartsOn(final String name) throws IOException
     {
-        run(0, "wal", "convert", fixture(name).toString(), target.toString(), "--segment-length", "8192");
+        run(0, "wal", "convert", OlderFixtures.resource(name).toString(), target.toString(), "--segment-length", "8192");
         assertEquals(listed(name), entries(target));
         run(0, "wal", "verify", target.toString());
         final WalReport report = WalReader.inspect(target);
@@ -355,7 +343,7 @@ class WalCommandTest
     @Test
     void shouldGiveAConvertedLogToTheMemberThatIsNamed()
     {
-        run(0, "wal", "convert", fixture("v1").toString(), target.toString(), "--segment-length", "8192", "--member",
+        run(0, "wal", "convert", OlderFixtures.resource("v1").toString(), target.toString(), "--segment-length", "8192", "--member",
             "2", "--cluster", "8", "--group", "1");
         final IdentityFile.Identity identity = WalReader.inspect(target).identity();
         assertEquals(new IdentityFile.Identity(8, 1, 2, identity.logId()), identity);
@@ -425,7 +413,7 @@ class WalCommandTest
             files.sorted(Comparator.reverseOrder()).forEach(WalCommandTest::delete);
         }
         Files.createDirectory(directory);
-        try (Stream<Path> files = Files.list(fixture(name)))
+        try (Stream<Path> files = Files.list(OlderFixtures.resource(name)))
         {
             for (final Path file : files.toList())
             {

@@ -1,6 +1,6 @@
 package io.ukehi.internal.http;
 
-import static io.ukehi.node.TestCluster.await;
+import static io.ukehi.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.offline.WalReport;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.log.CorruptionException;

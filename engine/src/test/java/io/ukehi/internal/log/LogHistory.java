@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.checksum.Crc32c;
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.WalEntry;
 import java.util.ArrayList;

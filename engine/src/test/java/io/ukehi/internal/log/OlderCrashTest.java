@@ -3,9 +3,9 @@ package io.ukehi.internal.log;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.SegmentReport;
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.offline.WalReport;
+import io.ukehi.internal.inspect.SegmentReport;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;

@@ -1,10 +1,10 @@
 package io.ukehi.internal.log;
 
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.Repository;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.sim.SimDisk;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,15 +67,9 @@ public final class OlderFixtures
         return lines;
     }
 
-    private static Path resource(final String name)
+    /** The directory of a released log. Other modules find it in the checkout, because a jar has no directories. */
+    public static Path resource(final String name)
     {
-        try
-        {
-            return Path.of(OlderFixtures.class.getResource("/wal/" + name).toURI());
-        }
-        catch (final URISyntaxException ex)
-        {
-            throw new IllegalStateException(ex);
-        }
+        return Repository.ROOT.resolve("engine/core/src/test/resources/wal").resolve(name);
     }
 }

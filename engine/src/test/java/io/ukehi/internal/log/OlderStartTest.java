@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.SegmentReport;
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.SegmentReport;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.segment.OlderLogs;
 import io.ukehi.internal.segment.WalEntry;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.internal.cli.offline.WalReader;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;

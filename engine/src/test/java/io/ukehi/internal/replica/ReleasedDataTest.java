@@ -15,6 +15,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
+import io.ukehi.Await;
 import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
@@ -23,12 +24,12 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FileFencingGuard;
 import io.ukehi.internal.cli.offline.ReaddressCommand;
-import io.ukehi.internal.cli.offline.WalReader;
-import io.ukehi.internal.cli.trial.FreePorts;
 import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.security.Pki;
@@ -40,7 +41,6 @@ import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvStatus;
 import io.ukehi.node.NodeContext;
-import io.ukehi.node.TestCluster;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.partition.ConsistentHashRing;
 import io.ukehi.partition.GroupClients;
@@ -253,7 +253,7 @@ class ReleasedDataTest
     {
         final List<Long> numbers = new ArrayList<>();
         client.subscribe(topic, from, (number, index, buffer, offset, length) -> numbers.add(buffer.getLong(offset)));
-        TestCluster.await(() -> client.poll(null) >= 0 && numbers.size() >= count);
+        Await.await(() -> client.poll(null) >= 0 && numbers.size() >= count);
         return numbers;
     }
 

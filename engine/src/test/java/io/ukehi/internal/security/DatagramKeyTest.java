@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.example.Manual;
+import io.ukehi.Repository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class DatagramKeyTest
     @Test
     void shouldSealTheExampleOfTheManual() throws IOException
     {
-        final String page = Files.readString(Manual.ROOT.resolve("src/site/markdown/security.md"));
+        final String page = Files.readString(Repository.ROOT.resolve("src/site/markdown/security.md"));
         assertEquals(
             Pattern.compile("(?m)^\\|[^|]+\\| `([0-9a-f]+)` \\|$").matcher(page).results().map(row -> row.group(1))
                 .collect(Collectors.joining()),

@@ -10,7 +10,7 @@ import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -6,7 +6,7 @@ import io.aeron.driver.DefaultNameResolver;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.internal.cli.trial.FreePorts;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerHandler;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ukehi.Repository;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.Envelope;
@@ -20,8 +21,8 @@ class ProtocolPageTest
     {
         assertEquals(0, new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            Manual.ROOT.resolve("src/build/MessageTables.java").toString(),
-            Manual.ROOT.resolve("codecs/src/main/resources/sbe").toString(),
+            Repository.ROOT.resolve("src/build/MessageTables.java").toString(),
+            Repository.ROOT.resolve("codecs/src/main/resources/sbe").toString(),
             directory.toString()).inheritIO().start().waitFor());
         final String[] schemas = Manual.read(directory.resolve("messages.md")).split("\n## ");
         assertTrue(check(schemas[1], "client") > 150);

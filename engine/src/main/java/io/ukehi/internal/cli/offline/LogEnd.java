@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;

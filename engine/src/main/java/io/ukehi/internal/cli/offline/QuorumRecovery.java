@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.offline;
 
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;

@@ -1,5 +1,7 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.IdentityFile;

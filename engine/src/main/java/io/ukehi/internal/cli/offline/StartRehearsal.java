@@ -1,5 +1,8 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.inspect.SegmentReport;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;

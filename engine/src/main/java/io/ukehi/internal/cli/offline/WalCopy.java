@@ -2,6 +2,8 @@ package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;

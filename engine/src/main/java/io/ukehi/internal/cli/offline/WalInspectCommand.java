@@ -1,6 +1,8 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.inspect.WalReport;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

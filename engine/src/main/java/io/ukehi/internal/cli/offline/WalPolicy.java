@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.offline;
 
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.storage.BootId;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.inspect.SegmentReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,8 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.inspect.SegmentReport;
+import io.ukehi.internal.inspect.WalReport;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.trial;
 
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
 import java.io.File;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.cli.trial;
+package io.ukehi.internal.os;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.cli.offline;
+package io.ukehi.internal.inspect;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.cli.offline;
+package io.ukehi.internal.inspect;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.checksum.Crc32c;
@@ -280,7 +280,7 @@ public final class WalReader implements AutoCloseable
     }
 
     /** Length of the native segments, in bytes; 0 if there is none. */
-    int nativeSegmentLength()
+    public int nativeSegmentLength()
     {
         for (final SegmentScan each : scans)
         {
@@ -293,13 +293,13 @@ public final class WalReader implements AutoCloseable
     }
 
     /** The last entry, which the next one must follow. */
-    LogTail tail()
+    public LogTail tail()
     {
         return tail;
     }
 
     /** Moves the reader before its first entry, so that {@link #tail()} is the entry before the log. */
-    void begin()
+    public void begin()
     {
         Invariant.check(0 == position && null == scan, "nothing was read yet");
         beginSegment();

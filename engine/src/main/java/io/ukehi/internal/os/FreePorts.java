@@ -1,4 +1,4 @@
-package io.ukehi.internal.cli.trial;
+package io.ukehi.internal.os;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.ukehi.internal.settings;
+package io.ukehi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Messages tell operators which setting to change. Packages below that of the settings have only their names. */
@@ -26,12 +25,9 @@ class SettingNamesTest
     void shouldNameOnlySettingsThatExist() throws IOException
     {
         final List<String> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java")))
+        for (final Path file : Repository.sources("main"))
         {
-            for (final Path file : files.filter(path -> path.toString().endsWith(".java")).toList())
-            {
-                sources.add(COMMENT.matcher(Files.readString(file)).replaceAll(""));
-            }
+            sources.add(COMMENT.matcher(Files.readString(file)).replaceAll(""));
         }
         final Set<String> settings = new TreeSet<>();
         final Set<String> named = new TreeSet<>();

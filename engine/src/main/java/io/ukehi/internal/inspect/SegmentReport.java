@@ -1,4 +1,4 @@
-package io.ukehi.internal.cli.offline;
+package io.ukehi.internal.inspect;
 
 import io.ukehi.internal.segment.WalFormat;
 import io.ukehi.log.RecoveryCase;

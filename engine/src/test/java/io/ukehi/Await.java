@@ -1,0 +1,29 @@
+package io.ukehi;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Lets a test wait for what another thread or process does. */
+public final class Await
+{
+    private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private Await()
+    {
+    }
+
+    public static void await(final BooleanSupplier condition)
+    {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!condition.getAsBoolean())
+        {
+            if (System.nanoTime() - deadlineNs > 0)
+            {
+                throw new AssertionError("it did not happen within 20 seconds");
+            }
+            // Spinning would take one of few cores from the nodes.
+            LockSupport.parkNanos(INTERVAL_NS);
+        }
+    }
+}
