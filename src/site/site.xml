@@ -18,6 +18,7 @@
         <head><![CDATA[<script src="js/search-index.js" defer></script><script src="js/manual.js" defer></script>]]></head>
         <menu name="Start">
             <item name="Manual" href="index.html"/>
+            <item name="Concepts" href="concepts.html"/>
             <item name="Compare" href="compare.html"/>
             <item name="Coming from Aeron Cluster" href="aeron-cluster.html"/>
             <item name="Tutorial" href="tutorial.html"/>
@@ -43,7 +44,7 @@
             <item name="Troubleshooting" href="troubleshooting.html"/>
         </menu>
         <menu name="Reference">
-            <item name="Words" href="words.html"/>
+            <item name="Javadoc" href="apidocs/index.html"/>
             <item name="Configuration" href="configuration.html"/>
             <item name="Commands" href="commands.html"/>
             <item name="Log tools" href="wal-tools.html"/>
