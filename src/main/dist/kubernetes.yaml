@@ -4,11 +4,13 @@ kind: Service
 metadata:
   name: ukehi
 spec:
-  # The pods' own names, ukehi-0.ukehi and so on, also while they are not ready: members find each other by them.
+  # Gives each pod its own DNS name (ukehi-0.ukehi and so on), also while it is not ready, because the members find
+  # each other by these names.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {app: ukehi}
-  # Clients use 9101 with UDP. That port is open but not listed: "kubectl apply" confuses two entries with one number.
+  # Clients use UDP port 9101. It is open but not listed here, because "kubectl apply" confuses two entries that have
+  # the same port number.
   ports:
     - {name: peers, port: 9001, protocol: UDP}
     - {name: http, port: 9101, protocol: TCP}
@@ -28,7 +30,7 @@ metadata:
 spec:
   serviceName: ukehi
   replicas: 3
-  # A new cluster begins when all its members run.
+  # Starts all pods at once, because a new cluster waits for all its members.
   podManagementPolicy: Parallel
   selector: {matchLabels: {app: ukehi}}
   template:
@@ -36,7 +38,7 @@ spec:
       labels: {app: ukehi}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9101"}
     spec:
-      # Kubernetes would add variables that begin with UKEHI_, as settings do.
+      # Otherwise Kubernetes adds environment variables that begin with UKEHI_, like those of Ukehi's settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, runAsUser: 999, fsGroup: 999}
@@ -53,14 +55,15 @@ spec:
             - name: UKEHI_MEMBERS
               value: 1=ukehi-0.ukehi:9001:9101,2=ukehi-1.ukehi:9001:9101,3=ukehi-2.ukehi:9001:9101
             - {name: UKEHI_HTTP_ENDPOINT, value: 0.0.0.0}
-            # Security. Make the secret first, and allow TCP to 9001 and 9101. Pods take a renewed one without a restart.
+            # To turn security on, create the secret with these commands, allow TCP to 9001 and 9101, and uncomment
+            # the variable. Pods pick up a renewed secret without a restart.
             #   ukehi certificates pki ukehi:member ops:admin
             #   kubectl create secret generic ukehi --from-file=pki/ukehi
             # - {name: UKEHI_SECURITY_DIR, value: /etc/ukehi/security}
           ports:
             - {name: peers, containerPort: 9001, protocol: UDP}
             - {name: http, containerPort: 9101, protocol: TCP}
-          # Reading a long log can take minutes.
+          # A starting member can take minutes to read a long log.
           startupProbe: {httpGet: {path: /health/live, port: 9101}, periodSeconds: 5, failureThreshold: 360}
           livenessProbe: {httpGet: {path: /health/live, port: 9101}, periodSeconds: 10, timeoutSeconds: 5}
           readinessProbe: {httpGet: {path: /health/ready, port: 9101}, periodSeconds: 5, timeoutSeconds: 5}
@@ -72,7 +75,8 @@ spec:
             - {name: shm, mountPath: /dev/shm}
             - {name: security, mountPath: /etc/ukehi/security, readOnly: true}
       volumes:
-        # Containers have 64 MiB of shared memory by default, which is too little. It counts as the container's memory.
+        # Containers have 64 MiB of shared memory by default, which is too little. This volume counts towards the
+        # container's memory limit.
         - {name: shm, emptyDir: {medium: Memory, sizeLimit: 512Mi}}
         - {name: security, secret: {secretName: ukehi, optional: true, defaultMode: 0440}}
   volumeClaimTemplates:

@@ -1,5 +1,5 @@
-# Alert rules for Prometheus. A job may have any name and several clusters: each has its own label "identity" in
-# ukehi_voters. The page that each alert names says what to do.
+# Alert rules for Prometheus. The scrape job may have any name and may cover several clusters, which the label
+# "identity" of ukehi_voters tells apart. The runbook that each alert names says what to do.
 #
 #   scrape_configs:
 #     - job_name: ukehi
@@ -9,8 +9,9 @@ groups:
   - name: ukehi
     rules:
       - alert: UkehiNoLeader
-        # A member without an identity waits to be added to a cluster. ukehi_voters is absent while a member reads
-        # its log, and in older versions. Such members count only where no other has it.
+        # Leaves out members whose identity is all zeros, because they are waiting to be added to a cluster.
+        # A member has no ukehi_voters while it reads its log, or if it runs 0.2.0. Such members count only if no
+        # other member of their job and group has that metric.
         expr: >-
           max by (job, cluster, identity, group) (
             ukehi_leader_id * on (job, instance, group) group_left (identity) (ukehi_voters >= bool 0)
@@ -31,7 +32,7 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           runbook: monitoring.md#alerts
       - alert: UkehiMemberMissing
-        # A pod that is gone is no target either.
+        # UkehiMemberDown misses a pod that is gone, because Prometheus no longer has it as a target.
         expr: >-
           count by (job, identity, group) (ukehi_voters{identity!="0000000000000000"})
           < max by (job, identity, group) (ukehi_voters)
@@ -77,7 +78,7 @@ groups:
           summary: "{{ $labels.instance }} reports errors of kind {{ $labels.kind }}: see its log"
           runbook: monitoring.md#alerts
       - alert: UkehiRepeatedElections
-        # For each member and group: in a rolling restart, each stands once or twice.
+        # Counts for each member and group. In a rolling restart, each member stands for election once or twice.
         expr: increase(ukehi_elections_total[10m]) > 3
         labels: {severity: warning}
         annotations:

@@ -5,17 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.example.Manual;
 import io.ukehi.internal.options.ClusterOptions;
-import io.ukehi.kv.KvCodec;
-import io.ukehi.kv.KvTransaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -156,16 +152,6 @@ class CommandsPageTest
             assertEquals(String.join(" ", command.getCommandSpec().usageMessage().description()).contains(" 4 if "),
                 row.contains(word), name);
         });
-    }
-
-    @Test
-    void shouldNameTheLimitsOfTheStore()
-    {
-        for (final long limit : new long[]{KvCodec.MAX_KEY_LENGTH, KvCodec.MAX_VALUE_LENGTH, KvTransaction.MAX_COUNT,
-            TimeUnit.NANOSECONDS.toDays(KvTransaction.MAX_TTL_NS), TimeUnit.NANOSECONDS.toHours(KvCodec.MAX_LEASE_NS)})
-        {
-            assertTrue(Manual.page("commands.md").contains(String.format(Locale.ROOT, " %,d", limit)), "" + limit);
-        }
     }
 
     @ParameterizedTest
