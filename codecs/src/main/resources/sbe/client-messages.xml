@@ -22,29 +22,29 @@
         <type name="Checksum" primitiveType="int32" description="CRC32C, as a signed 32-bit value"/>
         <type name="NodeId" primitiveType="int32" description="Member id, 1 or greater; -1 if unknown"/>
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
-        <type name="ClusterId" primitiveType="int64" description="Number of the cluster in the settings"/>
-        <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Drawn at random when a cluster begins, never 0; 0 if none has begun on this node, or the node is of version 1"/>
-        <type name="ClientId" primitiveType="int64" description="Drawn at random by the client for each session. It names the client at every node. Anybody who knows it can speak for the client"/>
-        <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members of which the client has addresses; 0 if it does not say"/>
+        <type name="ClusterId" primitiveType="int64" description="Cluster id from the settings (ukehi.cluster.id)"/>
+        <type name="Identity" primitiveType="int64" presence="optional" nullValue="0" description="Identity of the cluster, chosen at random when the cluster begins, and never 0. The field is 0 if no cluster has begun on this node, or if the node speaks protocol version 1"/>
+        <type name="ClientId" primitiveType="int64" description="Chosen at random by the client for each session. It identifies the client at every node. Without security, anybody who knows it can act as that client"/>
+        <type name="EndpointCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of members whose addresses the client has; 0 if the client does not say"/>
         <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
-        <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Groups in each member; 0 if the node does not say"/>
+        <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of groups in each member; 0 if the node does not say"/>
         <type name="Flag" primitiveType="uint8" presence="optional" nullValue="0" description="1 for yes; 0 for no, or if the sender does not say"/>
         <type name="Size" primitiveType="int64" presence="optional" nullValue="-1" description="Bytes as the state machine counts them; -1 if the node does not say"/>
         <type name="Time" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds since the epoch; 0 if the node does not say"/>
-        <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, rising; the answer repeats it"/>
+        <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, and higher for each request; the answer repeats it"/>
         <enum name="ConnectCode" encodingType="uint8" description="Answer to a Connect">
-            <validValue name="OK" description="Connected; this node leads">0</validValue>
+            <validValue name="OK" description="The client is connected, and this node is the leader">0</validValue>
             <validValue name="REDIRECT" description="Another node leads; leaderId names it if it is known">1</validValue>
-            <validValue name="RECOVERING" description="The node replays its log and takes no part yet">2</validValue>
+            <validValue name="RECOVERING" description="The node is replaying its log, and does not take part in the cluster yet">2</validValue>
             <validValue name="SESSION_LIMIT" description="The node has reached its limit of clients">3</validValue>
-            <validValue name="NOT_BEGUN" sinceVersion="2" description="No cluster has begun here, and the client names more members than would begin one. Sent only to clients with an endpointCount">4</validValue>
+            <validValue name="NOT_BEGUN" sinceVersion="2" description="No cluster has begun on this node, and the client names more members than would begin one here. Sent only to clients that give an endpointCount">4</validValue>
         </enum>
         <enum name="ReplyCode" encodingType="uint8" description="How a command ended">
             <validValue name="COMMITTED" description="Committed and applied; the reply of the state machine follows">0</validValue>
             <validValue name="REJECTED_NOT_LEADER" description="Not applied: this node does not lead">1</validValue>
-            <validValue name="REJECTED_BACK_PRESSURED" description="Not applied: a queue or a limit of the session is full; try again">2</validValue>
-            <validValue name="REJECTED_TOO_LARGE" description="Not applied: longer than the configured maximum">3</validValue>
-            <validValue name="REJECTED_RECOVERING" description="Not applied: the node replays its log">4</validValue>
+            <validValue name="REJECTED_BACK_PRESSURED" description="Not applied: a queue is full, or the session has reached a limit; try again">2</validValue>
+            <validValue name="REJECTED_TOO_LARGE" description="Not applied: the command is longer than the configured maximum">3</validValue>
+            <validValue name="REJECTED_RECOVERING" description="Not applied: the node is replaying its log">4</validValue>
             <validValue name="REJECTED_SUPERSEDED" description="Not applied: another leader's entry was committed in its place">5</validValue>
             <validValue name="REJECTED_STORAGE" description="Not applied: the node's disk accepts no writes">6</validValue>
             <validValue name="REJECTED_NO_SESSION" description="Never sent, because a node cannot answer a client that is not connected">7</validValue>
@@ -52,60 +52,60 @@
             <validValue name="SESSION_LOST" description="The session has ended. Unanswered commands may have been applied">9</validValue>
         </enum>
         <enum name="Consistency" encodingType="uint8" description="Which commits the answer to a query must include">
-            <validValue name="LINEARIZABLE" description="Everything that was committed before the query; from the leader, after a majority has confirmed it">0</validValue>
-            <validValue name="LEASE" description="The same, but the leader may rely on its lease; without one as LINEARIZABLE">1</validValue>
-            <validValue name="FOLLOWER" description="The same, from any node, which asks the leader">2</validValue>
-            <validValue name="STALE" description="Everything that was committed longer ago than maxLagNs; from any node">3</validValue>
+            <validValue name="LINEARIZABLE" description="Everything that was committed before the query. The leader answers, after a majority has confirmed that it still leads">0</validValue>
+            <validValue name="LEASE" description="The same as LINEARIZABLE, but the leader answers at once while it holds a lease. Without a lease it treats the query as LINEARIZABLE">1</validValue>
+            <validValue name="FOLLOWER" description="The same as LINEARIZABLE, but any node may answer, after it has asked the leader for the commit index">2</validValue>
+            <validValue name="STALE" description="Everything that was committed more than maxLagNs ago. Any node may answer">3</validValue>
         </enum>
         <enum name="QueryCode" encodingType="uint8" description="How a query ended. A query never changes the state">
             <validValue name="ANSWERED" description="The answer of the state machine follows">0</validValue>
             <validValue name="REJECTED_NOT_LEADER" description="Another node leads; leaderId names it if it is known">1</validValue>
-            <validValue name="REJECTED_NO_LEADER" description="No leader is known here, or it changed before it answered">2</validValue>
-            <validValue name="REJECTED_BACK_PRESSURED" description="Too many queries wait; try again">3</validValue>
+            <validValue name="REJECTED_NO_LEADER" description="This node knows no leader, or the leader changed before it answered">2</validValue>
+            <validValue name="REJECTED_BACK_PRESSURED" description="Too many queries are waiting; try again">3</validValue>
             <validValue name="REJECTED_TOO_LARGE" description="The query is too long">4</validValue>
-            <validValue name="REJECTED_RECOVERING" description="The node replays its log">5</validValue>
+            <validValue name="REJECTED_RECOVERING" description="The node is replaying its log">5</validValue>
             <validValue name="REJECTED_TOO_STALE" description="The node does not know whether its state is new enough">6</validValue>
             <validValue name="REJECTED_UNSUPPORTED" description="The state machine answers no queries">7</validValue>
-            <validValue name="REJECTED_STATES_DIFFER" description="Members have different states, and no majority has the same; an operator must decide">8</validValue>
-            <validValue name="FAILED" sinceVersion="6" description="The state machine threw; the exception's class and message follow in UTF-8. Do not ask another member">9</validValue>
+            <validValue name="REJECTED_STATES_DIFFER" description="The members' states differ, and no majority has the same state; an operator must decide which is right">8</validValue>
+            <validValue name="FAILED" sinceVersion="6" description="The state machine threw an exception, whose class and message follow in UTF-8. Do not ask another member">9</validValue>
         </enum>
         <enum name="AdminOperation" encodingType="uint8" description="An operator's requests">
             <validValue name="TRANSFER_LEADERSHIP" description="To the leader: hand leadership to the target">0</validValue>
             <validValue name="STEP_DOWN" description="To the leader: give up leadership, and let another member be elected">1</validValue>
             <validValue name="TAKE_SNAPSHOT" description="To any member: take a snapshot soon">2</validValue>
-            <validValue name="ADD_MEMBER" description="To the leader: make the node in the text a voter, or change a voter's address">3</validValue>
-            <validValue name="ADD_LEARNER" description="To the leader: make the node in the text, which may be a voter, a learner, or change a learner's address">4</validValue>
+            <validValue name="ADD_MEMBER" description="To the leader: make the node in the field member a voter, or change a voter's address">3</validValue>
+            <validValue name="ADD_LEARNER" description="To the leader: make the node in the field member a learner, even if it is a voter now, or change a learner's address">4</validValue>
             <validValue name="REMOVE_MEMBER" description="To the leader: remove the target from the members">5</validValue>
-            <validValue name="REPLACE_MEMBER" description="To the leader: replace the target by the node in the text">6</validValue>
-            <validValue name="PROMOTE_MEMBER" description="To the leader: make the target, a learner, a voter">7</validValue>
+            <validValue name="REPLACE_MEMBER" description="To the leader: replace the target by the node in the field member">6</validValue>
+            <validValue name="PROMOTE_MEMBER" description="To the leader: promote the target from learner to voter">7</validValue>
             <validValue name="LIST_MEMBERS" description="To any member: list the members that it knows">8</validValue>
         </enum>
         <enum name="AdminCode" encodingType="uint8" description="Result of an operator's request">
-            <validValue name="STARTED" description="It has begun. The status shows when it is complete">0</validValue>
+            <validValue name="STARTED" description="The operation has begun. The node's status shows when it is complete">0</validValue>
             <validValue name="NOT_LEADER" description="Another node leads; leaderId names it if it is known">1</validValue>
-            <validValue name="NO_SUCH_MEMBER" description="The target is no member, or there is no suitable voter">2</validValue>
-            <validValue name="BUSY" description="A transfer is under way">3</validValue>
-            <validValue name="RECOVERING" description="The node replays its log">4</validValue>
-            <validValue name="UNSUPPORTED" description="The member does not support this">5</validValue>
-            <validValue name="DONE" description="It is done. A change of the members is committed">6</validValue>
-            <validValue name="IN_PROGRESS" description="Another change of the members may be under way">7</validValue>
+            <validValue name="NO_SUCH_MEMBER" description="The target is not a member, or there is no suitable voter">2</validValue>
+            <validValue name="BUSY" description="A transfer of leadership is in progress">3</validValue>
+            <validValue name="RECOVERING" description="The node is replaying its log">4</validValue>
+            <validValue name="UNSUPPORTED" description="The member does not support this operation">5</validValue>
+            <validValue name="DONE" description="The operation is complete. For a change of the members, that means that the change is committed">6</validValue>
+            <validValue name="IN_PROGRESS" description="Another change of the members may be in progress">7</validValue>
             <validValue name="WOULD_LOSE_QUORUM" description="Too few of the new voters answer, or too many may have lost entries. The voters have not changed">8</validValue>
             <validValue name="NOT_CAUGHT_UP" description="The new voter was silent or did not catch up. It stays a learner">9</validValue>
             <validValue name="INVALID" description="The request is wrong; the text says why">10</validValue>
             <validValue name="STOPPED" description="The node stopped before the result was known">11</validValue>
         </enum>
-        <enum name="SourceKind" encodingType="uint8" description="What a subscription is about">
+        <enum name="SourceKind" encodingType="uint8" description="The source that a subscription reads">
             <validValue name="LOG" description="Applied commands of the log, as LogRecords. A position is an index">0</validValue>
-            <validValue name="SNAPSHOT" description="The state machine's records of the newest snapshot, each behind its length. The position is the index of the snapshot">1</validValue>
+            <validValue name="SNAPSHOT" description="The state machine's records of the newest snapshot, each preceded by its length. The position is the index of the snapshot">1</validValue>
             <validValue name="PUSH" description="What the state machine sends to a session or publishes on a topic, as PushRecords. A position is the number of a message">2</validValue>
         </enum>
         <enum name="StreamCode" encodingType="uint8" description="What a StreamData says">
-            <validValue name="DATA" description="The subscription goes on">0</validValue>
+            <validValue name="DATA" description="The subscription continues">0</validValue>
             <validValue name="ENDED" description="The source has nothing more to send, now or later">1</validValue>
             <validValue name="UNSUPPORTED" description="Ended: the node has no such source, or does not understand the bytes after the Subscribe">2</validValue>
-            <validValue name="POSITION_GONE" description="Ended: the node no longer has what was asked for; position is the first that it has. If position is lower than the one asked for, that one is beyond the end">3</validValue>
-            <validValue name="TOO_MANY" description="Ended: the client or all clients have as many subscriptions as they may">4</validValue>
-            <validValue name="UNKNOWN" description="The node does not know this subscription, and the position was -1">5</validValue>
+            <validValue name="POSITION_GONE" description="Ended: the node no longer has the requested position, and the field position is the first one that it has. If that field is lower than the requested position, the request was beyond the end">3</validValue>
+            <validValue name="TOO_MANY" description="Ended: this client, or all clients together, have reached the limit of subscriptions">4</validValue>
+            <validValue name="UNKNOWN" description="The Subscribe only granted credit (its position was -1), but the node does not know this subscription">5</validValue>
         </enum>
         <enum name="NodeRole" encodingType="uint8">
             <validValue name="RECOVERING">0</validValue>
@@ -126,7 +126,7 @@
         <field name="correlationId" id="5" type="CorrelationId"/>
         <field name="responseStreamId" id="6" type="int32"/>
         <field name="endpointCount" id="8" type="EndpointCount" sinceVersion="2"/>
-        <field name="takesParts" id="9" type="Flag" sinceVersion="6" description="Whether the client takes messages in parts, and Handover. Then the node answers on a stream with short terms"/>
+        <field name="takesParts" id="9" type="Flag" sinceVersion="6" description="Whether the client accepts messages in parts, and Handover. If so, the node answers on a stream with short term buffers"/>
         <data name="responseChannel" id="7" type="varAscii" description="Aeron channel on which the client listens"/>
     </sbe:message>
 
@@ -139,30 +139,30 @@
         <field name="term" id="6" type="int64"/>
         <field name="nodeId" id="7" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="8" type="NodeId"/>
-        <field name="maxCommandLength" id="9" type="int32" description="Bytes"/>
+        <field name="maxCommandLength" id="9" type="int32" description="Longest command that the node accepts, in bytes"/>
         <field name="code" id="10" type="ConnectCode"/>
         <field name="identity" id="11" type="Identity" sinceVersion="2"/>
         <field name="groupCount" id="12" type="GroupCount" sinceVersion="5"/>
-        <field name="foreignMembers" id="13" type="int32" sinceVersion="6" description="How many of its members the node has heard from another cluster, as after another site has taken over"/>
-        <field name="takesParts" id="14" type="Flag" sinceVersion="6" description="Whether the node takes messages in parts, Handover and Confirm"/>
+        <field name="foreignMembers" id="13" type="int32" sinceVersion="6" description="Number of this node's members that it has heard with the identity of another cluster, as happens after another site has taken over"/>
+        <field name="takesParts" id="14" type="Flag" sinceVersion="6" description="Whether the node accepts messages in parts, Handover and Confirm"/>
     </sbe:message>
 
-    <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord and its bytes; they fill the message after the block">
+    <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord followed by the command's bytes; together they fill the message after the block">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
     </sbe:message>
 
-    <sbe:message name="CommandRecord" id="40" description="Never sent by itself: one command in a Command. The user's bytes follow, and zeros up to a multiple of 8 bytes. It never grows">
+    <sbe:message name="CommandRecord" id="40" description="One command within a Command message; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
         <field name="length" id="1" type="int32" description="Bytes of the log entry's payload: the last three fields of this record and the user's bytes"/>
         <field name="reserved" id="2" type="int32" description="0"/>
         <field name="sessionId" id="3" type="int64" description="The session, from SessionOpened. The bytes from here to the end of the user's bytes are the payload of the log entry"/>
         <field name="sequence" id="4" type="int64" description="Number of the command in its session: 1, 2, 3, and so on; the same whenever it is sent again"/>
-        <field name="firstUnanswered" id="5" type="int64" description="Lowest number whose reply the client does not have; at most this command's own"/>
+        <field name="firstUnanswered" id="5" type="int64" description="Lowest sequence number whose reply the client does not have; at most this command's own number"/>
     </sbe:message>
 
-    <sbe:message name="Reply" id="4" description="How one or more commands ended. Each is a ReplyRecord and the state machine's bytes; they fill the message after the block">
+    <sbe:message name="Reply" id="4" description="The outcomes of one or more commands. Each is a ReplyRecord followed by the state machine's reply; together they fill the message after the block">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -171,15 +171,15 @@
         <field name="reserved" id="6" type="int32" description="0"/>
     </sbe:message>
 
-    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="Never sent by itself: one reply in a Reply. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. It never grows">
-        <field name="sequence" id="1" type="int64" description="Number of the command in its session; 0 if SESSION_LOST answers none"/>
-        <field name="index" id="2" type="int64" description="Log index of the command; 0 if it was rejected"/>
-        <field name="token" id="3" type="int64" description="Fencing token of the command; 0 if it was rejected"/>
-        <field name="length" id="4" type="int32" description="Of the state machine's reply in bytes"/>
+    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
+        <field name="sequence" id="1" type="int64" description="Number of the command in its session; 0 in a SESSION_LOST that answers no particular command"/>
+        <field name="index" id="2" type="int64" description="Log index of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number after that of the session's last applied command"/>
+        <field name="token" id="3" type="int64" description="Fencing token of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number of the last message to the session"/>
+        <field name="length" id="4" type="int32" description="Length of the state machine's reply in bytes"/>
         <field name="code" id="5" type="ReplyCode"/>
     </sbe:message>
 
-    <sbe:message name="Redirect" id="5" description="Sent to all connected clients when leadership has moved">
+    <sbe:message name="Redirect" id="5" description="Sent to all connected clients when the term, the leader or the cluster's identity changes">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -189,21 +189,21 @@
         <field name="identity" id="7" type="Identity" sinceVersion="2"/>
     </sbe:message>
 
-    <sbe:message name="KeepAlive" id="6" description="A sign of life of a client; a node answers with the same message">
+    <sbe:message name="KeepAlive" id="6" description="A client shows that it is alive; the node answers with the same message">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
     </sbe:message>
 
-    <sbe:message name="Close" id="7" description="Either side ends the connection; from a client, the session too">
+    <sbe:message name="Close" id="7" description="Either side ends the connection. A Close from the client also ends its session">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
     </sbe:message>
 
-    <sbe:message name="OpenSession" id="10" description="A connected client requests a session. If it repeats the request, also to another leader, it gets the same one">
+    <sbe:message name="OpenSession" id="10" description="A connected client requests a session. If it repeats the request, even to another leader, it gets the same session">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
@@ -216,9 +216,9 @@
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="sessionId" id="5" type="int64" description="Id of the session; 0 if there is none"/>
-        <field name="window" id="6" type="int32" description="Greatest number of unanswered commands"/>
-        <field name="code" id="7" type="ConnectCode" description="OK, or why there is none"/>
-        <field name="timeoutNs" id="8" type="Timeout" sinceVersion="4" description="The cluster ends the session when the client is silent for so long"/>
+        <field name="window" id="6" type="int32" description="Greatest number of commands that the client may have in flight"/>
+        <field name="code" id="7" type="ConnectCode" description="OK, or the reason why no session was opened"/>
+        <field name="timeoutNs" id="8" type="Timeout" sinceVersion="4" description="The cluster ends the session when the client is silent for this many nanoseconds"/>
     </sbe:message>
 
     <sbe:message name="Confirm" id="12" sinceVersion="6" description="A client without a command to send tells the leader which replies it has, so that the members can drop them. There is no answer">
@@ -227,9 +227,9 @@
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="sessionId" id="5" type="int64" description="The session, from SessionOpened"/>
-        <field name="firstUnanswered" id="6" type="int64" description="Lowest number whose reply the client does not have"/>
+        <field name="firstUnanswered" id="6" type="int64" description="Lowest sequence number whose reply the client does not have"/>
     </sbe:message>
-    <sbe:message name="Handover" id="13" sinceVersion="6" description="Either side moves to a stream with another term length. It sends this as the last message of the old stream, and as the first of the new one. It has no checksum">
+    <sbe:message name="Handover" id="13" sinceVersion="6" description="Either side moves to a stream with term buffers of another length. It sends this as the last message of the old stream, and as the first of the new one. This message has no checksum">
         <field name="oldStream" id="1" type="int32" description="Aeron session id of the old stream"/>
     </sbe:message>
     <sbe:message name="StatusRequest" id="8" description="Asks a node for its status">
@@ -239,7 +239,7 @@
         <field name="clientId" id="4" type="ClientId"/>
         <field name="correlationId" id="5" type="CorrelationId"/>
         <field name="responseStreamId" id="6" type="int32"/>
-        <data name="responseChannel" id="7" type="varAscii" description="Aeron channel for the answer: no session is needed"/>
+        <data name="responseChannel" id="7" type="varAscii" description="Aeron channel for the answer; the client needs neither a connection nor a session"/>
     </sbe:message>
 
     <sbe:message name="StatusReply" id="9" description="The status of a node">
@@ -257,20 +257,20 @@
         <field name="stateDigest" id="12" type="int64" description="StateMachine.stateDigest() at appliedIndex"/>
         <field name="electionCount" id="13" type="int64"/>
         <field name="errorCount" id="14" type="int64"/>
-        <field name="doubtfulTo" id="19" type="int64" description="Highest index that it may have acknowledged and lost; 0 for none, 2^63 - 1 if no bound is known"/>
-        <field name="snapshotIndex" id="20" type="int64" description="Index of its newest durable snapshot; 0 if there is none"/>
-        <field name="snapshotTakenBytes" id="21" type="int64" description="Bytes written of the snapshot it is taking; -1 if it takes none"/>
+        <field name="doubtfulTo" id="19" type="int64" description="Highest index that the node may have acknowledged and lost; 0 for none, 2^63 - 1 if no bound is known"/>
+        <field name="snapshotIndex" id="20" type="int64" description="Index of the node's newest durable snapshot; 0 if there is none"/>
+        <field name="snapshotTakenBytes" id="21" type="int64" description="Bytes written so far of the snapshot that the node is taking; -1 if it is taking none"/>
         <field name="nodeId" id="15" type="NodeId"/>
         <field name="leaderId" id="16" type="NodeId"/>
         <field name="sessionCount" id="17" type="int32"/>
-        <field name="snapshotSentPercent" id="22" type="int32" description="Progress of the slowest snapshot that it sends, in percent; -1 if it sends none"/>
-        <field name="snapshotReceivedPercent" id="23" type="int32" description="Progress of the snapshot that it receives, in percent; -1 if it receives none"/>
-        <field name="snapshotLoadedPercent" id="24" type="int32" description="Progress of the snapshot that it loads, in percent; -1 if it loads none"/>
+        <field name="snapshotSentPercent" id="22" type="int32" description="Progress of the slowest snapshot that the node is sending, in percent; -1 if it is sending none"/>
+        <field name="snapshotReceivedPercent" id="23" type="int32" description="Progress of the snapshot that the node is receiving, in percent; -1 if it is receiving none"/>
+        <field name="snapshotLoadedPercent" id="24" type="int32" description="Progress of the snapshot that the node is loading, in percent; -1 if it is loading none"/>
         <field name="role" id="18" type="NodeRole"/>
         <field name="identity" id="25" type="Identity" sinceVersion="2"/>
         <field name="stateSize" id="26" type="Size" sinceVersion="5" description="StateMachine.stateSize() at appliedIndex; -1 if unknown"/>
         <field name="stateLimit" id="27" type="Size" sinceVersion="5" description="Limit of stateSize on which the members have agreed; -1 if there is none"/>
-        <field name="clusterTimeNs" id="28" type="Time" sinceVersion="5" description="Present cluster time if the node leads; otherwise 0"/>
+        <field name="clusterTimeNs" id="28" type="Time" sinceVersion="5" description="Current cluster time if the node is the leader; otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">
@@ -278,8 +278,8 @@
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
-        <field name="correlationId" id="5" type="CorrelationId" description="Counted apart from those of commands"/>
-        <field name="maxLagNs" id="6" type="int64" description="STALE: greatest age of the state in nanoseconds; 2^63 - 1 for any age"/>
+        <field name="correlationId" id="5" type="CorrelationId" description="Chosen by the client, independently of the numbers of its commands; the answer repeats it"/>
+        <field name="maxLagNs" id="6" type="int64" description="Only for STALE: greatest age of the state in nanoseconds; 2^63 - 1 for any age"/>
         <field name="consistency" id="7" type="Consistency"/>
     </sbe:message>
 
@@ -289,50 +289,50 @@
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
         <field name="correlationId" id="5" type="CorrelationId"/>
-        <field name="index" id="6" type="int64" description="Last log entry in the state that answered; 0 if none did"/>
+        <field name="index" id="6" type="int64" description="Index of the last log entry in the state from which the query was answered; 0 if it was not answered"/>
         <field name="nodeId" id="7" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="8" type="NodeId"/>
         <field name="code" id="9" type="QueryCode"/>
     </sbe:message>
 
-    <sbe:message name="Subscribe" id="50" sinceVersion="3" description="A connected client subscribes to a source, or lets the node send more. Bytes for the source follow the block. Every Subscribe is answered with a StreamData">
+    <sbe:message name="Subscribe" id="50" sinceVersion="3" description="A connected client subscribes to a source, or grants the node credit to send more. Bytes that depend on the source follow the block. The node answers every Subscribe with a StreamData">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
-        <field name="subscriptionId" id="5" type="int64" description="Chosen by the client. With a known one, only the credit counts"/>
-        <field name="position" id="6" type="int64" description="From where on; its meaning depends on the source. -1 only grants credit"/>
-        <field name="credit" id="7" type="int64" description="Bytes that the node may send in all StreamData of this subscription together, without their blocks; -1 to end it. A lower number than before is ignored"/>
+        <field name="subscriptionId" id="5" type="int64" description="Chosen by the client. If the node already knows this id, it uses only the credit"/>
+        <field name="position" id="6" type="int64" description="Where the subscription starts; the meaning depends on the source. With -1, the message only grants credit"/>
+        <field name="credit" id="7" type="int64" description="Total number of bytes that the node may send in all StreamData of this subscription, not counting their blocks; -1 ends the subscription. A lower number than before is ignored"/>
         <field name="source" id="8" type="SourceKind"/>
     </sbe:message>
 
-    <sbe:message name="StreamData" id="51" sinceVersion="3" description="What a source sends. Its bytes follow the block, at most 16 KiB">
+    <sbe:message name="StreamData" id="51" sinceVersion="3" description="Data from the source of a subscription. Its bytes follow the block, at most 16 KiB">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
-        <field name="subscriptionId" id="5" type="int64" description="Of the Subscribe"/>
-        <field name="sentBefore" id="6" type="int64" description="Bytes in all earlier StreamData of this subscription. If it is another number than the client has received, something was lost, and the client must subscribe anew"/>
-        <field name="position" id="7" type="int64" description="From where on the next StreamData goes on, and a new subscription can"/>
-        <field name="remaining" id="8" type="int32" description="Bytes of this piece of data that follow in the next messages, because it is too long for one; 0 if it is complete"/>
+        <field name="subscriptionId" id="5" type="int64" description="The id from the Subscribe"/>
+        <field name="sentBefore" id="6" type="int64" description="Bytes in all earlier StreamData of this subscription. If the client has received a different number of bytes, data was lost, and the client must subscribe again"/>
+        <field name="position" id="7" type="int64" description="Position at which the next StreamData continues. A new subscription can resume there"/>
+        <field name="remaining" id="8" type="int32" description="If a piece of data is too long for one message: the number of its bytes that follow in the next messages. 0 if the piece is complete"/>
         <field name="code" id="9" type="StreamCode"/>
     </sbe:message>
 
-    <sbe:message name="LogRecord" id="42" sinceVersion="3" description="Never sent by itself: one command in the StreamData of a LOG. The user's bytes follow, and zeros up to a multiple of 8 bytes. It never grows">
-        <field name="index" id="1" type="int64" description="Of the command in the log"/>
+    <sbe:message name="LogRecord" id="42" sinceVersion="3" description="One command within a StreamData of the source LOG; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
+        <field name="index" id="1" type="int64" description="Log index of the command"/>
         <field name="term" id="2" type="int64"/>
         <field name="token" id="3" type="int64" description="Fencing token of the command"/>
         <field name="clusterTimeNs" id="4" type="int64" description="Time that the leader wrote into the entry, in nanoseconds since the epoch"/>
         <field name="sessionId" id="5" type="int64" description="Sender: a client's session (greater than 0), or an embedding program (less than 0); 0 if unknown"/>
-        <field name="sequence" id="6" type="int64" description="The sender's number of the command"/>
-        <field name="length" id="7" type="int32" description="Of the user's bytes"/>
+        <field name="sequence" id="6" type="int64" description="The number that the sender gave the command"/>
+        <field name="length" id="7" type="int32" description="Length of the user's bytes"/>
         <field name="reserved" id="8" type="int32" description="0"/>
     </sbe:message>
 
-    <sbe:message name="PushRecord" id="43" sinceVersion="3" description="Never sent by itself: one message in the StreamData of a PUSH. Its bytes follow, and zeros up to a multiple of 8 bytes. It never grows">
-        <field name="number" id="1" type="int64" description="Of the message in its session or topic: 1, 2, 3, ... 0 in a record of progress: all wanted messages from before its index are sent"/>
-        <field name="index" id="2" type="int64" description="Of the log entry that made the state machine send it"/>
-        <field name="length" id="3" type="int32" description="Of the message's bytes"/>
+    <sbe:message name="PushRecord" id="43" sinceVersion="3" description="One message within a StreamData of the source PUSH; never sent by itself. The message's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
+        <field name="number" id="1" type="int64" description="Number of the message in its session or topic: 1, 2, 3, and so on. 0 marks a progress record, which says that all requested messages from entries before its index have been sent"/>
+        <field name="index" id="2" type="int64" description="Index of the log entry that made the state machine send the message"/>
+        <field name="length" id="3" type="int32" description="Length of the message in bytes"/>
         <field name="reserved" id="4" type="int32" description="0"/>
     </sbe:message>
 
@@ -341,10 +341,10 @@
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
-        <field name="correlationId" id="5" type="CorrelationId" description="Counted apart from those of commands and queries"/>
-        <field name="targetId" id="6" type="NodeId" description="The member to lead (0: the one whose log is closest), remove, replace or promote"/>
+        <field name="correlationId" id="5" type="CorrelationId" description="Chosen by the client, independently of the numbers of its commands and queries; the answer repeats it"/>
+        <field name="targetId" id="6" type="NodeId" description="The member that is to become leader, or to be removed, replaced or promoted. For a transfer, 0 chooses the member whose log is closest to the leader's"/>
         <field name="operation" id="7" type="AdminOperation"/>
-        <data name="member" id="8" type="varAscii" description="ADD_MEMBER, ADD_LEARNER, REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT, at most 300 bytes; else empty"/>
+        <data name="member" id="8" type="varAscii" description="For ADD_MEMBER, ADD_LEARNER and REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT, at most 300 bytes. Otherwise empty"/>
     </sbe:message>
 
     <sbe:message name="AdminReply" id="31" description="Result of an operator's request">
@@ -356,7 +356,7 @@
         <field name="nodeId" id="6" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="7" type="NodeId"/>
         <field name="code" id="8" type="AdminCode"/>
-        <data name="text" id="9" type="varAscii" description="LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE, from a leader with DURABLE CONTACT, and with log:ID in hexadecimal if that is known; else what went wrong, or empty"/>
+        <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For other operations: what went wrong, or empty"/>
     </sbe:message>
 
     <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect and when the members change">
@@ -364,7 +364,7 @@
         <field name="groupId" id="2" type="GroupId"/>
         <field name="clusterId" id="3" type="ClusterId"/>
         <field name="clientId" id="4" type="ClientId"/>
-        <field name="index" id="5" type="int64" description="Of the configuration in the log; ignore a lower one than the last"/>
+        <field name="index" id="5" type="int64" description="Log index of the configuration; ignore the message if the index is lower than the last one received"/>
         <data name="endpoints" id="6" type="varAscii" description="Addresses of the members for clients: ID=HOST:PORT, separated by commas"/>
     </sbe:message>
 </sbe:messageSchema>

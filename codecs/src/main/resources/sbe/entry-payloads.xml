@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  What lies in the payload of a log entry. The type of the entry stands in its frame (wal-format.md), so that the payload needs no SBE
-  header: a command's payload begins with this block and the user's bytes follow it. It is laid out as the tail of the client message
-  Command is, so that a command is copied once, from the Aeron buffer into the log.
+  The payloads of log entries. The entry's frame has its type (wal-format.md), so the payload needs no SBE header. A command's
+  payload begins with its block, and the user's bytes follow. It has the same layout as the end of a CommandRecord in the client's
+  message, so that a command is copied only once, from the Aeron buffer into the log.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.entry" id="3" version="1" semanticVersion="1.0"
                    description="Payloads of log entries" byteOrder="littleEndian">
     <types>
-        <composite name="messageHeader" description="Not written in entries; required of every schema">
+        <composite name="messageHeader" description="Not written into entries; SBE requires it in every schema">
             <type name="blockLength" primitiveType="uint16"/>
             <type name="templateId" primitiveType="uint16"/>
             <type name="schemaId" primitiveType="uint16"/>
@@ -23,13 +23,13 @@
         <field name="correlationId" id="2" type="CorrelationId"/>
     </sbe:message>
 
-    <sbe:message name="SessionOpenEntry" id="2" description="Opens a client's session, whose id is the index of this entry. The limits are those of the leader that wrote the entry, so that every replica applies the same">
-        <field name="clientId" id="1" type="int64" description="Drawn at random by the client; a repeated entry opens no second session"/>
-        <field name="timeoutNs" id="2" type="int64" description="The session expires after this session time without an entry of it"/>
+    <sbe:message name="SessionOpenEntry" id="2" description="Opens a client's session, whose id is the index of this entry. The limits are those of the leader that wrote the entry, so that every replica applies the same limits">
+        <field name="clientId" id="1" type="int64" description="Chosen at random by the client; a repeated entry opens no second session"/>
+        <field name="timeoutNs" id="2" type="int64" description="The session expires when it has had no entry for this much session time"/>
         <field name="sessionLimit" id="3" type="int32" description="Greatest number of sessions, this one included"/>
         <field name="replyLimit" id="4" type="int32" description="Greatest number of kept replies"/>
-        <field name="replyBytesLimit" id="5" type="int32" description="With this many bytes of kept replies no further command is applied"/>
-        <field name="pushRetention" id="6" type="int32" description="Bytes of messages to clients that every replica keeps, from this entry on; not in entries of the first version"/>
+        <field name="replyBytesLimit" id="5" type="int32" description="While the session keeps this many bytes of replies, no further command of it is applied"/>
+        <field name="pushRetention" id="6" type="int32" description="Bytes of messages to clients that every replica keeps, from this entry on; entries of release 0.1.0 lack this field"/>
     </sbe:message>
 
     <sbe:message name="SessionCloseEntry" id="3" description="A client closes its session">
@@ -39,14 +39,14 @@
     <sbe:message name="SessionCommandEntry" id="4" description="A command of a session; its bytes fill the rest of the payload">
         <field name="sessionId" id="1" type="SessionId"/>
         <field name="sequence" id="2" type="int64" description="Number of the command in its session: 1, 2, 3, ..."/>
-        <field name="firstUnanswered" id="3" type="int64" description="Lowest sequence whose reply the client does not have; at most this command's own"/>
+        <field name="firstUnanswered" id="3" type="int64" description="Lowest sequence number whose reply the client does not have; at most this command's own number"/>
     </sbe:message>
 
-    <sbe:message name="SessionKeepAliveEntry" id="5" description="The clients of these sessions are alive. The block is repeated once for each session; without any the entry is a tick of session time">
+    <sbe:message name="SessionKeepAliveEntry" id="5" description="The clients of these sessions are alive. The block is repeated once for each session. An entry without any block only advances session time">
         <field name="sessionId" id="1" type="SessionId"/>
     </sbe:message>
 
-    <sbe:message name="TimerEntry" id="6" description="Fires the timers whose deadlines are not after the cluster time of this entry, by deadline and id">
+    <sbe:message name="TimerEntry" id="6" description="Fires the timers whose deadlines are not after the cluster time of this entry, in the order of their deadlines and ids">
         <field name="timerLimit" id="1" type="int32" description="Greatest number of timers that fire. Others that are due wait for the next entry of this type"/>
     </sbe:message>
 </sbe:messageSchema>
