@@ -5,7 +5,7 @@
 
     <groupId>io.ukehi</groupId>
     <artifactId>ukehi-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Ukehi</name>
     <description>An embeddable, off-heap Raft replication engine for low-latency Java.</description>
@@ -19,6 +19,13 @@
     <modules>
         <module>src/bom</module>
         <module>codecs</module>
+        <module>engine/api</module>
+        <module>engine/core</module>
+        <module>engine/client</module>
+        <module>engine/node</module>
+        <module>engine/store</module>
+        <module>engine/bridge</module>
+        <module>engine/tools</module>
         <module>engine</module>
         <module>src/packages</module>
         <module>benchmarks</module>
@@ -47,7 +54,7 @@
         <lincheck.version>3.7</lincheck.version>
         <jcstress.version>0.16</jcstress.version>
         <slf4j.version>2.0.17</slf4j.version>
-        <!-- Agrona's buffers and Aeron need this one door; nothing else is opened. -->
+        <!-- Agrona's buffers and Aeron need this package. The launcher and the tests also open sun.nio.ch, for faster sockets. -->
         <jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.opens>
         <test.jvm.args>-Xmx2g -XX:+UseParallelGC -Dukehi.coverage.marks=true -Dukehi.stages=7</test.jvm.args>
     </properties>
@@ -56,6 +63,19 @@
         <dependencies>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
@@ -94,7 +114,7 @@
                     <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
                     <configuration>
                         <parameters>true</parameters>
-                        <compilerArgs><arg>-Xlint:all,-processing,-serial</arg><arg>-Werror</arg></compilerArgs>
+                        <compilerArgs><arg>-Xlint:all,-processing,-serial</arg><arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg><arg>-Werror</arg></compilerArgs>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -106,7 +126,20 @@
                         <trimStackTrace>false</trimStackTrace>
                     </configuration>
                 </plugin>
-                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
+                    <executions>
+                        <!-- A module gives this a phase if the tests of other modules use its fixtures. Maven resolves
+                             that jar even when it skips all tests, so it is always made. -->
+                        <execution>
+                            <id>fixtures</id>
+                            <phase>none</phase>
+                            <goals><goal>test-jar</goal></goals>
+                            <configuration><skip>false</skip></configuration>
+                        </execution>
+                    </executions>
+                </plugin>
+                <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version></plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
                     <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>

@@ -2,12 +2,23 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
-    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.4.0-SNAPSHOT</version></parent>
     <artifactId>ukehi-engine</artifactId>
     <name>Ukehi engine</name>
-    <description>The product: consensus, log, replication, client, key-value state machine and command line, in one jar.</description>
+    <description>All modules below this directory in one jar. The simulator and the tests of whole clusters are here too.</description>
+
+    <properties><maven.test.skip>false</maven.test.skip></properties>
 
     <dependencies>
+        <!-- Their classes go into this jar, so they do not reach programs a second time. -->
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><scope>provided</scope></dependency>
+
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId></dependency>
@@ -15,19 +26,23 @@
         <!-- For /metrics of the HTTP endpoint. Three jars of 250 kB together, without dependencies of their own. -->
         <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
         <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
-        <!-- Only the package "cli" uses these, so they do not reach programs that embed a node or a client. -->
+        <!-- Only the module "tools" uses these, so they do not reach programs that embed a node or a client. -->
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><optional>true</optional></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId><optional>true</optional></dependency>
-        <!-- Only the package "bridge" and its command use it. A program with a service of Aeron Cluster has it already. -->
+        <!-- Only the module "bridge" and its command use it. A program with a service of Aeron Cluster has it already. -->
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><optional>true</optional></dependency>
 
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
         <!-- A database in the process, for the example of a guarded table. -->
         <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
-        <!-- Goes through the interleavings of what several threads share. -->
-        <dependency><groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
     </dependencies>
 
@@ -37,21 +52,94 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>default-jar</id>
+                        <configuration>
+                            <archive>
+                                <manifestEntries>
+                                    <Implementation-Version>${project.version}</Implementation-Version>
+                                    <Main-Class>io.ukehi.cli.UkehiTool</Main-Class>
+                                    <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch</Add-Opens>
+                                </manifestEntries>
+                            </archive>
+                        </configuration>
+                    </execution>
                     <!-- The simulator, so that users can put their own state machine into it. -->
-                    <execution><id>simulator</id><goals><goal>test-jar</goal></goals></execution>
+                    <execution>
+                        <id>simulator</id>
+                        <goals><goal>test-jar</goal></goals>
+                        <configuration><testClassesDirectory>${project.build.directory}/simulator</testClassesDirectory></configuration>
+                    </execution>
+                    <execution>
+                        <id>sources</id>
+                        <phase>verify</phase>
+                        <goals><goal>jar</goal></goals>
+                        <configuration>
+                            <classesDirectory>${project.build.directory}/sources</classesDirectory>
+                            <classifier>sources</classifier>
+                        </configuration>
+                    </execution>
                 </executions>
-                <configuration>
-                    <archive>
-                        <manifestEntries>
-                            <Implementation-Version>${project.version}</Implementation-Version>
-                            <Main-Class>io.ukehi.cli.UkehiTool</Main-Class>
-                            <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch</Add-Opens>
-                        </manifestEntries>
-                    </archive>
-                </configuration>
             </plugin>
             <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
+            <plugin>
+                <!-- Gathers classes before the jar is made, so that this module can be used after "compile" too. Ant's
+                     sync also removes what a module no longer has. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>modules</id>
+                        <phase>compile</phase>
+                        <goals><goal>run</goal></goals>
+                        <configuration>
+                            <target>
+                                <sync todir="${project.build.outputDirectory}" granularity="0">
+                                    <fileset dir="api/target/classes"/>
+                                    <fileset dir="core/target/classes"/>
+                                    <fileset dir="client/target/classes"/>
+                                    <fileset dir="node/target/classes"/>
+                                    <fileset dir="store/target/classes"/>
+                                    <fileset dir="bridge/target/classes"/>
+                                    <fileset dir="tools/target/classes"/>
+                                </sync>
+                                <sync todir="${project.build.directory}/sources" granularity="0">
+                                    <fileset dir="api/src/main/java"/>
+                                    <fileset dir="core/src/main/java"/>
+                                    <fileset dir="client/src/main/java"/>
+                                    <fileset dir="node/src/main/java"/>
+                                    <fileset dir="store/src/main/java"/>
+                                    <fileset dir="bridge/src/main/java"/>
+                                    <fileset dir="tools/src/main/java"/>
+                                </sync>
+                                <!-- Scripts put whatever jars they find here on the class path. -->
+                                <delete>
+                                    <fileset dir="${project.build.directory}" includes="ukehi-*.jar,lib/ukehi-*.jar"
+                                             excludes="**/*-${project.version}*.jar"/>
+                                </delete>
+                            </target>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>simulator</id>
+                        <phase>process-test-classes</phase>
+                        <goals><goal>run</goal></goals>
+                        <configuration>
+                            <skip>${maven.test.skip}</skip>
+                            <target>
+                                <!-- SimulatorJarTest fails if something is missing here. -->
+                                <sync todir="${project.build.directory}/simulator" granularity="0">
+                                    <fileset dir="${project.build.testOutputDirectory}" includes="io/ukehi/sim/*"
+                                             excludes="**/*Test.class,**/*Test$*,**/*Mutant*,**/Swarm.class,**/Swarm$*,**/RepairCluster*"/>
+                                    <fileset dir="core/target/test-classes" excludes="**/*Test.class,**/*Test$*"
+                                             includes="io/ukehi/sim/*,io/ukehi/internal/raft/*,**/RaftInvariants*"/>
+                                    <fileset dir="store/target/test-classes" includes="**/Watches.class"/>
+                                </sync>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <!-- The launcher's class path: engine/target/lib holds what the engine's jar needs at run time. -->
                 <groupId>org.apache.maven.plugins</groupId>
@@ -68,8 +156,16 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-javadoc-plugin</artifactId>
+                <configuration>
+                    <sourcepath>${project.build.directory}/sources</sourcepath>
+                    <excludePackageNames>io.ukehi.internal.*</excludePackageNames>
+                    <!-- The manual links to its subdirectory "apidocs". -->
+                    <outputDirectory>${maven.multiModuleProjectDirectory}/target/site</outputDirectory>
+                </configuration>
+            </plugin>
         </plugins>
     </build>
 </project>

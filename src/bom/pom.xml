@@ -5,7 +5,7 @@
     <!-- It has no parent: a program that imports a BOM also gets the versions that the BOM's parent sets. -->
     <groupId>io.ukehi</groupId>
     <artifactId>ukehi-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Ukehi BOM</name>
     <description>The versions of Ukehi's artifacts that belong together.</description>
@@ -20,6 +20,13 @@
         <dependencies>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-engine</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
         </dependencies>
     </dependencyManagement>
 

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
-    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.4.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
     <artifactId>ukehi</artifactId>
     <packaging>pom</packaging>
     <name>Ukehi packages</name>
@@ -45,6 +45,26 @@
                                 <argument>io.ukehi.cli.UkehiTool</argument><argument>generate-completion</argument>
                             </arguments>
                             <outputFile>${project.build.directory}/completion/ukehi</outputFile>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <!-- An installed launcher never builds, so it gets none of the lines for that. -->
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <executions>
+                    <execution><id>readable-jar</id><phase>none</phase></execution>
+                    <execution>
+                        <id>launcher</id>
+                        <phase>prepare-package</phase>
+                        <goals><goal>run</goal></goals>
+                        <configuration>
+                            <target>
+                                <copy file="../../ukehi" todir="${project.build.directory}/launcher" overwrite="true"/>
+                                <replaceregexp file="${project.build.directory}/launcher/ukehi" flags="gs" replace=""
+                                               match=" *# BEGIN source tree\n.*?# END source tree\n"/>
+                            </target>
                         </configuration>
                     </execution>
                 </executions>

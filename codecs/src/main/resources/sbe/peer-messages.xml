@@ -8,7 +8,7 @@
   has its own checksums.
 
   Release 0.1.0 has version 1. Version 2 (release 0.2.0) appends the identity of the sender's cluster and the sender's run id
-  (the field `life`) to every block. Version 3 (release 0.3.0) appends the sender's term, the state of its log and disk, and its
+  (the field `senderRunId`) to every block. Version 3 (release 0.3.0) appends the sender's term, the state of its log and disk, and its
   monotonic time to Introduction. Version 4 (release 0.4.0) appends the sender's capacities for timers and kept replies to it.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
@@ -26,7 +26,7 @@
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
         <type name="ClusterId" primitiveType="int64" description="Cluster id from the settings (ukehi.cluster.id)"/>
         <type name="Identity" primitiveType="int64" description="Identity of the cluster, chosen at random by its first leader; 0 if the sender knows none"/>
-        <type name="Life" primitiveType="int64" description="Run id, which a node chooses at random at each start; never 0"/>
+        <type name="RunId" primitiveType="int64" description="Run id, which a node chooses at random at each start; never 0"/>
         <type name="Term" primitiveType="int64" description="Raft term, 0 to 2^32 - 1"/>
         <type name="Index" primitiveType="int64" description="Log index; 0 for no entry"/>
         <enum name="VoteKind" encodingType="uint8" description="Kind of a vote">
@@ -63,7 +63,7 @@
         <field name="lastLogTerm" id="8" type="Term" description="Term of that entry"/>
         <field name="kind" id="9" type="VoteKind"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="VoteReply" id="2" description="The answer to a VoteRequest">
@@ -77,7 +77,7 @@
         <field name="kind" id="8" type="VoteKind" description="Kind of the request"/>
         <field name="granted" id="9" type="Flag"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="Append" id="3" description="Entries of the leader's log; their frames follow the block as they are on its disk">
@@ -94,7 +94,7 @@
         <field name="framesLength" id="11" type="int32" description="Length in bytes of the frames, which fill the rest of the message. With 0, the leader only probes whether the logs match"/>
         <field name="reserved" id="12" type="int32" description="Zero; keeps the frames aligned to 8 bytes"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="Ack" id="4" description="A follower acknowledges entries, or refuses an Append">
@@ -106,14 +106,14 @@
         <field name="term" id="6" type="Term" description="The follower's term"/>
         <field name="sequence" id="7" type="int64" description="Sequence of the highest Append received from this leader, or of the refused Append"/>
         <field name="heartbeatSequence" id="8" type="int64" description="Sequence of the highest Heartbeat received in this term"/>
-        <field name="incarnation" id="9" type="int64" description="Run id of the follower, chosen at random at each start. When it changes, the leader forgets the follower's progress. It is unrelated to ukehi.cluster.incarnation"/>
+        <field name="runId" id="9" type="int64" description="Run id of the follower, chosen at random at each start. When it changes, the leader forgets the follower's progress. It is unrelated to ukehi.cluster.incarnation"/>
         <field name="matchIndex" id="10" type="Index" description="ACCEPTED: last entry that matches the leader's and is durable; 0 for none, -1 from a follower in doubt"/>
         <field name="lastIndex" id="11" type="Index" description="Last index in the follower's log, durable or not; only a hint for the leader"/>
         <field name="conflictIndex" id="12" type="Index" description="REJECTED: the index at which the leader should next look for a match"/>
         <field name="conflictTerm" id="13" type="Term" description="REJECTED: term of the follower's entry at prevIndex; -1 if it has none there"/>
         <field name="kind" id="14" type="AckKind"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="Heartbeat" id="5" description="The leader shows that it is alive">
@@ -126,7 +126,7 @@
         <field name="sequence" id="7" type="int64" description="Number of the round in this term, from 1"/>
         <field name="commitIndex" id="8" type="Index" description="The leader's commit index"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="TimeoutNow" id="6" description="The leader asks the receiver to stand for election at once (Raft thesis, 3.10)">
@@ -137,7 +137,7 @@
         <field name="toId" id="5" type="NodeId"/>
         <field name="term" id="6" type="Term"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="7" description="A follower asks its leader up to which index it must apply the log before it may answer a read (Raft thesis, 6.4)">
@@ -148,9 +148,9 @@
         <field name="toId" id="5" type="NodeId"/>
         <field name="term" id="6" type="Term" description="The follower's term; a leader of another term does not answer"/>
         <field name="requestId" id="7" type="int64" description="1 or greater, and rising; the follower never reuses an id within one run"/>
-        <field name="incarnation" id="8" type="int64" description="Run id of the follower, as in Ack"/>
+        <field name="runId" id="8" type="int64" description="Run id of the follower, as in Ack"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexReply" id="8" description="The answer to a ReadIndexRequest. The leader sends it once a majority has answered a heartbeat that was sent after the request arrived">
@@ -161,10 +161,10 @@
         <field name="toId" id="5" type="NodeId"/>
         <field name="term" id="6" type="Term"/>
         <field name="requestId" id="7" type="int64" description="Copied from the request"/>
-        <field name="incarnation" id="8" type="int64" description="Copied from the request"/>
+        <field name="runId" id="8" type="int64" description="Copied from the request"/>
         <field name="index" id="9" type="Index" description="The leader's commit index after the request"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="RepairRequest" id="9" description="Asks a peer for committed entries. If the peer is the leader, it also asks how far the leader's log reaches">
@@ -174,11 +174,11 @@
         <field name="fromId" id="4" type="NodeId"/>
         <field name="toId" id="5" type="NodeId"/>
         <field name="term" id="6" type="Term" description="The sender's term"/>
-        <field name="incarnation" id="7" type="int64" description="Run id of the sender, as in Ack"/>
+        <field name="runId" id="7" type="int64" description="Run id of the sender, as in Ack"/>
         <field name="fromIndex" id="8" type="Index" description="First entry wanted. A member in doubt sends 0, because it only asks how far the leader's log reaches"/>
         <field name="toIndex" id="9" type="Index" description="Last entry wanted"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="RepairReply" id="10" description="The answer to a RepairRequest; frames follow the block">
@@ -188,12 +188,12 @@
         <field name="fromId" id="4" type="NodeId"/>
         <field name="toId" id="5" type="NodeId"/>
         <field name="term" id="6" type="Term" description="The sender's term"/>
-        <field name="incarnation" id="7" type="int64" description="Copied from the request. It proves to a member in doubt that the leader answered after the member lost its entries"/>
+        <field name="runId" id="7" type="int64" description="Copied from the request. It proves to a member in doubt that the leader answered after the member lost its entries"/>
         <field name="leaderLastIndex" id="8" type="Index" description="Last entry in the sender's log if it leads in this term; otherwise -1"/>
         <field name="framesLength" id="9" type="int32" description="Bytes of frames; 0 if the sender does not have the entries, or does not know that they are committed"/>
         <field name="reserved" id="10" type="int32" description="Zero; keeps the frames aligned to 8 bytes"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="SnapshotOffer" id="11" description="A leader offers a snapshot to a follower that needs entries which the log no longer has; the manifest follows the block">
@@ -207,7 +207,7 @@
         <field name="length" id="8" type="int32" description="Length of the manifest in bytes"/>
         <field name="reserved" id="9" type="int32" description="Zero"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="SnapshotChunk" id="12" description="A chunk of the offered snapshot follows the block, without the unused bytes after its payload">
@@ -221,7 +221,7 @@
         <field name="chunk" id="8" type="int32" description="Number of the chunk, from 0"/>
         <field name="length" id="9" type="int32" description="Length of the chunk in bytes"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="SnapshotStatus" id="13" description="A follower reports its progress with a snapshot">
@@ -237,7 +237,7 @@
         <field name="chunkLimit" id="10" type="int32" description="First chunk for which the follower has no room yet"/>
         <field name="kind" id="11" type="SnapshotStatusKind"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="SnapshotDigest" id="14" description="A member reports the digest of its state, so that members notice different states">
@@ -250,7 +250,7 @@
         <field name="index" id="7" type="Index" description="Log index of the snapshot"/>
         <field name="digest" id="8" type="int64" description="Digest of the state, or of the snapshot's content if the state machine has no digest"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
     </sbe:message>
 
     <sbe:message name="Introduction" id="15" description="A node introduces itself to a peer, which may not know it as a member. The node's address for peers follows the block, as HOST:PORT in ASCII">
@@ -262,12 +262,12 @@
         <field name="logId" id="6" type="int64" description="Id of the sender's log, chosen at random when its data directory was created; never 0"/>
         <field name="length" id="7" type="int32" description="Length of the address in bytes, 1 to 262"/>
         <field name="priority" id="8" type="int32" description="The sender's priority for leadership, 0 or more; a leader hands over to a member with a higher priority"/>
-        <field name="lifeNumber" id="9" type="int64" sinceVersion="2" description="Number of starts on the sender's data directory, this one included"/>
-        <field name="knownLife" id="10" type="Life" sinceVersion="2" description="The receiver's latest run id that the sender knows; 0 for none"/>
-        <field name="knownLifeNumber" id="11" type="int64" sinceVersion="2" description="The lifeNumber of that run"/>
-        <field name="settledLife" id="20" type="Life" sinceVersion="2" description="One of the sender's own run ids, which the receiver may know as the latest. The sender states that this run used its data directory, or that it is in doubt about everything after that run"/>
+        <field name="runNumber" id="9" type="int64" sinceVersion="2" description="Number of starts on the sender's data directory, this one included"/>
+        <field name="knownRunId" id="10" type="RunId" sinceVersion="2" description="The receiver's latest run id that the sender knows; 0 for none"/>
+        <field name="knownRunNumber" id="11" type="int64" sinceVersion="2" description="The runNumber of that run"/>
+        <field name="settledRunId" id="20" type="RunId" sinceVersion="2" description="One of the sender's own run ids, which the receiver may know as the latest. The sender states that this run used its data directory, or that it is in doubt about everything after that run"/>
         <field name="count" id="17" type="int64" sinceVersion="2" description="Number of Introductions that the sender has sent to the receiver in this run, this one included"/>
-        <field name="heardCount" id="18" type="int64" sinceVersion="2" description="Highest count that the sender has received from the run knownLife of the receiver"/>
+        <field name="heardCount" id="18" type="int64" sinceVersion="2" description="Highest count that the sender has received from the run knownRunId of the receiver"/>
         <field name="epochNs" id="12" type="int64" sinceVersion="2" description="The sender's wall clock, in nanoseconds since the epoch"/>
         <field name="clusterTimeNs" id="19" type="int64" sinceVersion="2" description="The time that the sender would write into an entry, in nanoseconds since the epoch; 0 if it knows none"/>
         <field name="clusterTimeTerm" id="21" type="Term" sinceVersion="2" description="Term of the leader from which clusterTimeNs comes"/>
@@ -280,14 +280,14 @@
         <field name="isNew" id="15" type="Flag" sinceVersion="2" description="YES: the sender's data directory is new and its log empty"/>
         <field name="isClaimed" id="16" type="Flag" sinceVersion="2" description="YES: two nodes use the receiver's member id, and the address in this message is that of the other node"/>
         <field name="identity" id="100" type="Identity" sinceVersion="2"/>
-        <field name="life" id="101" type="Life" sinceVersion="2"/>
+        <field name="senderRunId" id="101" type="RunId" sinceVersion="2"/>
         <field name="term" id="26" type="Term" sinceVersion="3" description="The sender's term"/>
         <field name="lastLogIndex" id="27" type="Index" sinceVersion="3" description="Last entry in the sender's log"/>
         <field name="lastLogTerm" id="28" type="Term" sinceVersion="3" description="Term of that entry"/>
         <field name="sentNs" id="32" type="int64" sinceVersion="3" description="The sender's monotonic clock"/>
         <field name="echoNs" id="33" type="int64" sinceVersion="3" description="The last sentNs that the sender got from the receiver, plus the time since it arrived; 0 for none"/>
         <field name="isDoubtful" id="31" type="Flag" sinceVersion="3" description="YES: the sender may have lost entries"/>
-        <field name="isLogShort" id="29" type="Flag" sinceVersion="3" description="YES: the receiver's run knownLife began without committed entries that its previous run had acknowledged"/>
+        <field name="isLogShort" id="29" type="Flag" sinceVersion="3" description="YES: the receiver's run knownRunId began without committed entries that its previous run had acknowledged"/>
         <field name="isDiskSlow" id="30" type="Flag" sinceVersion="3" description="YES: the sender's disk is slow, so it should not lead"/>
         <field name="timerCapacity" id="34" type="int32" sinceVersion="4" description="Pending timers for which the sender has memory; 2^31 - 1 for no limit, 0 if it does not say"/>
         <field name="replyCapacity" id="35" type="int64" sinceVersion="4" description="Bytes of kept replies for which the sender has memory; 2^63 - 1 for no limit, 0 if it does not say"/>

@@ -234,7 +234,7 @@ class ArchitectureTest
             "ConfigurationChange Reconfiguration ReadRounds",
             "Follower SnapshotReceiver",
             "Doubt Witnesses Bootstrap",
-            "Introductions Lives",
+            "Introductions RunIds",
             "ReadIndex",
             "Repair",
             "SnapshotDigests").map(row -> List.of(row.split(" "))).toList();

@@ -151,7 +151,7 @@ final class MemoryGroup
                 new LogConfig().segmentLength(SEGMENT_LENGTH).durability(Durability.ASYNC).logId(id),
                 () -> nowNs);
             final RaftConfig config = new RaftConfig(id, 1, 2, 3);
-            config.incarnation = id;
+            config.runId = id;
             config.isReadLease = true;
             raft = new Raft(
                 config, log, new MemoryHardState(), DoubtStore.NONE, new FencingTokenState(), this, this, this);

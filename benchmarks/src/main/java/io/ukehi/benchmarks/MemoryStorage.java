@@ -68,7 +68,7 @@ final class MemoryStorage implements Storage
     }
 
     @Override
-    public void forceDirectory()
+    public void fsyncDirectory()
     {
         // Names are as durable as everything else here.
     }
@@ -107,7 +107,7 @@ final class MemoryStorage implements Storage
         }
 
         @Override
-        public void force()
+        public void fsync()
         {
             // As write.
         }

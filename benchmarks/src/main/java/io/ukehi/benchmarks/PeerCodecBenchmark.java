@@ -61,7 +61,7 @@ public class PeerCodecBenchmark
         message.peerId = FOLLOWER_ID;
         message.term = 7;
         message.prevTerm = 7;
-        message.incarnation = 99;
+        message.runId = 99;
         message.ackKind = AckKind.ACCEPTED;
         encodeAppend();
         append = link.copy();
@@ -121,7 +121,7 @@ public class PeerCodecBenchmark
     {
         sum += told.peerId + told.term + told.sequence + told.offset + told.length + (
             Message.Type.APPEND == told.type ? told.prevIndex + told.prevTerm + told.commitIndex :
-            told.ackKind.ordinal() + told.heartbeatSequence + told.incarnation + told.matchIndex + told.lastIndex +
+            told.ackKind.ordinal() + told.heartbeatSequence + told.runId + told.matchIndex + told.lastIndex +
             told.conflictIndex + told.conflictTerm);
     }
 

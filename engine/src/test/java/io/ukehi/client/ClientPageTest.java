@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,7 +42,7 @@ class ClientPageTest
     @Test
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
-        SettingRows.check("client.md", ClientContext.ALL, List.of(ClientContext.ENDPOINTS_PROP_NAME));
+        SettingRows.check("client.md", ClientContext.ALL, Map.of(ClientContext.ENDPOINTS_PROP_NAME, "required"));
     }
 
     @Test

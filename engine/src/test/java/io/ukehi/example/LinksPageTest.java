@@ -47,7 +47,8 @@ class LinksPageTest
             final Matcher link = LINK.matcher(CODE.matcher(text).replaceAll(""));
             while (link.find())
             {
-                if (!link.group(1).startsWith("https:") && !isFound(page, link.group(1)))
+                // The build makes the Javadoc.
+                if (!link.group(1).matches("https:.*|apidocs/index\\.html") && !isFound(page, link.group(1)))
                 {
                     broken.add(page.getFileName() + ": " + link.group(1));
                 }

@@ -299,7 +299,7 @@ class AsyncClientTest
     }
 
     @Test
-    void shouldCompleteWhatIsUnderWayAtCloseAndLeaveNoThread() throws Exception
+    void shouldCompleteWhatIsInFlightAtCloseAndLeaveNoThread() throws Exception
     {
         final ClientContext context = start(1);
         final Set<Thread> before = Thread.getAllStackTraces().keySet();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
 import io.ukehi.internal.transport.AeronPeersContext;
-import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.kv.KvStateMachine;
 import java.net.DatagramSocket;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ class BadInputTest
                 intruder.send(peers, AeronPeersContext.CONTROL_STREAM_ID, intruder.badPeerMessage(id));
                 intruder.send(peers, AeronPeersContext.BULK_STREAM_ID, intruder.badPeerMessage(id));
                 intruder.send(
-                    member.clientEndpoint(), ClientGatewayConfig.INGRESS_STREAM_ID, intruder.badClientMessage());
+                    member.clientEndpoint(), ClientFrontendConfig.INGRESS_STREAM_ID, intruder.badClientMessage());
                 expected[id] += 3;
             }
             for (int id = 1; id <= 3; id++)
@@ -165,7 +165,7 @@ class BadInputTest
                 final String peers = member.host() + ":" + member.peerPort();
                 intruder.send(peers, AeronPeersContext.CONTROL_STREAM_ID, message);
                 intruder.send(peers, AeronPeersContext.BULK_STREAM_ID, message);
-                intruder.send(member.clientEndpoint(), ClientGatewayConfig.INGRESS_STREAM_ID, message);
+                intruder.send(member.clientEndpoint(), ClientFrontendConfig.INGRESS_STREAM_ID, message);
             }
             for (int id = 1; id <= 3; id++)
             {

@@ -13,7 +13,7 @@ import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.connection.TermLengths;
-import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.kv.KvClient;
 import java.io.File;
 import java.io.IOException;
@@ -78,7 +78,7 @@ class ClientBudgetTest
     private Publication open(final String termLength)
     {
         return aeron.addExclusivePublication(
-            "aeron:udp?endpoint=" + endpoint() + "|term-length=" + termLength, ClientGatewayConfig.INGRESS_STREAM_ID);
+            "aeron:udp?endpoint=" + endpoint() + "|term-length=" + termLength, ClientFrontendConfig.INGRESS_STREAM_ID);
     }
 
     private void awaitRefusal(final String reason)

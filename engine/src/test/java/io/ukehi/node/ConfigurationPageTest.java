@@ -42,8 +42,9 @@ class ConfigurationPageTest
     @Test
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
-        SettingRows.check("configuration.md", NodeContext.ALL,
-            List.of(NodeContext.MEMBER_ID_PROP_NAME, NodeContext.MEMBERS_PROP_NAME));
+        SettingRows.check("configuration.md", NodeContext.ALL, Map.of(
+            NodeContext.MEMBER_ID_PROP_NAME, "required", NodeContext.MEMBERS_PROP_NAME, "required",
+            NodeContext.IDLE_STRATEGY_PROP_NAME, "unset"));
     }
 
     @Test

@@ -36,7 +36,7 @@ final class CounterCluster implements AutoCloseable
     private final int size;
     private final int[] ports;
     private final Process[] processes;
-    private final int[] lives;
+    private final int[] runIds;
     private final MediaDriver driver;
     private Class<?> program = CounterProcess.class;
 
@@ -49,7 +49,7 @@ final class CounterCluster implements AutoCloseable
         this.directory = directory;
         this.size = size;
         processes = new Process[count + 1];
-        lives = new int[count + 1];
+        runIds = new int[count + 1];
         ports = FreePorts.draw(2 * count);
         driver = MediaDriver.launch(new MediaDriver.Context()
             .aeronDirectoryName(driverDirectory)
@@ -136,7 +136,7 @@ final class CounterCluster implements AutoCloseable
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".out").toFile()))
             .start();
-        lives[id]++;
+        runIds[id]++;
     }
 
     private Path data(final int id)
@@ -155,9 +155,9 @@ final class CounterCluster implements AutoCloseable
     }
 
     /** How often a node was started. */
-    int lives(final int id)
+    int runIds(final int id)
     {
-        return lives[id];
+        return runIds[id];
     }
 
     /** SIGKILL. */

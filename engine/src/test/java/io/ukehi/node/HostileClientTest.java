@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.log.Durability;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -59,7 +59,7 @@ class HostileClientTest
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final int SESSION_LIMIT = 128;
-    private static final int HALF_OPEN_LIMIT = new ClientGatewayConfig(0, 0, 1).halfOpenLimit;
+    private static final int HALF_OPEN_LIMIT = new ClientFrontendConfig(0, 0, 1).halfOpenLimit;
     private static final int OWN_COMMANDS = 100;
     private static final long NAME = 666;
 

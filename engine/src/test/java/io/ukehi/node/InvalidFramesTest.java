@@ -13,7 +13,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.peer.IntroductionEncoder;
 import io.ukehi.codecs.peer.MessageHeaderEncoder;
 import io.ukehi.internal.transport.AeronPeersContext;
-import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.kv.KvClient;
 import java.io.File;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class InvalidFramesTest
         cluster = new TestCluster(directory, 1).settings(context -> context.driverMode(mode)).start();
         node = cluster.awaitLeader();
         final MemberAddress own = node.context().ownAddress();
-        streamId = isPeerPort ? AeronPeersContext.CONTROL_STREAM_ID : ClientGatewayConfig.INGRESS_STREAM_ID;
+        streamId = isPeerPort ? AeronPeersContext.CONTROL_STREAM_ID : ClientFrontendConfig.INGRESS_STREAM_ID;
         socket = new DatagramSocket();
         socket.connect(InetAddress.getLoopbackAddress(), isPeerPort ? own.peerPort() : own.clientPort());
         socket.setSoTimeout(10_000);

@@ -88,13 +88,13 @@ class RulesVersionTest
     private Path directory;
     private final int[] programs = new int[4];
     private final Sum[] sums = new Sum[4];
-    private final long[] incarnation = new long[1];
+    private final long[] runId = new long[1];
 
     private NodeContext configure(final NodeContext context)
     {
         final int id = context.memberId();
         sums[id] = new Sum(programs[id]);
-        return context.stateMachine(sums[id]).clusterIncarnation(incarnation[0]);
+        return context.stateMachine(sums[id]).clusterIncarnation(runId[0]);
     }
 
     private static void add(final UkehiNode leader, final long number)
@@ -162,7 +162,7 @@ class RulesVersionTest
             final Path data = directory.resolve("node-1");
             try (FileStorage storage = FileStorage.open(data))
             {
-                incarnation[0] = QuorumRecovery.recover(
+                runId[0] = QuorumRecovery.recover(
                     data, storage, WalReader.inspect(storage).identity()).incarnation();
             }
             programs[1] = 1;

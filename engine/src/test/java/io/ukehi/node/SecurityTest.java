@@ -24,9 +24,9 @@ import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.security.Pki;
-import io.ukehi.internal.transport.AeronGatewayPort;
-import io.ukehi.internal.transport.ClientGateway;
-import io.ukehi.internal.transport.ClientGatewayConfig;
+import io.ukehi.internal.transport.AeronFrontendPort;
+import io.ukehi.internal.transport.ClientFrontend;
+import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.kv.KvClient;
@@ -319,9 +319,9 @@ class SecurityTest
         final Aeron aeron = own(Aeron.connect(new Aeron.Context().aeronDirectoryName(files)));
         final DriverSecurity security =
             own(new DriverSecurity(pki.of("host1").toString(), 1, false, Throwable::printStackTrace));
-        final ClientGatewayConfig config = context.gatewayConfig();
-        final ClientGateway gateway = own(
-            new ClientGateway(new AeronGatewayPort(aeron, config, security), config, new DropCounters(), security));
+        final ClientFrontendConfig config = context.frontendConfig();
+        final ClientFrontend frontend = own(
+            new ClientFrontend(new AeronFrontendPort(aeron, config, security), config, new DropCounters(), security));
         final ClientIdentity[] owner = {null};
         final ClientHandler handler = (ClientHandler)Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[]{ClientHandler.class},
@@ -329,12 +329,12 @@ class SecurityTest
         final UkehiClient client = own(UkehiClient.openForQueries(
             new ClientContext().aeron(aeron).endpoints("1=ipc").responseChannel("aeron:ipc")));
         await(() -> client.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) +
-            gateway.doWork(System.nanoTime()) + gateway.poll(handler, 8) >= 0 && 1 == gateway.sessionCount());
+            frontend.doWork(System.nanoTime()) + frontend.poll(handler, 8) >= 0 && 1 == frontend.sessionCount());
         final long clientId = (Long)field(field(field(field(client, "core"), "transport"), "adapter"), "clientId");
         owner[0] = new ClientIdentity("shop", Role.WRITE);
         assertEquals(AsyncPublication.LOST,
-            gateway.stream(clientId, 1, 0, 0, 0, StreamCode.values()[0], new UnsafeBuffer(new byte[1]), 0, 1));
-        assertEquals(0, gateway.sessionCount());
+            frontend.stream(clientId, 1, 0, 0, 0, StreamCode.values()[0], new UnsafeBuffer(new byte[1]), 0, 1));
+        assertEquals(0, frontend.sessionCount());
     }
 
     @Test

@@ -53,9 +53,9 @@ final class CheckedSender implements PeerSender
     }
 
     @Override
-    public void speakAs(final long identity, final long life)
+    public void setSenderIds(final long identity, final long runId)
     {
-        next.speakAs(identity, life);
+        next.setSenderIds(identity, runId);
     }
 
     @Override
@@ -172,7 +172,7 @@ final class CheckedSender implements PeerSender
         requireNoLoss(reply.requestTerm);
         if (VoteKind.PRE_VOTE == reply.voteKind)
         {
-            require(!node.isLoyal(), "who hears a leader helps nobody to take its place", reply.requestTerm);
+            require(!node.hasRecentLeader(), "who hears a leader helps nobody to take its place", reply.requestTerm);
         }
         else
         {

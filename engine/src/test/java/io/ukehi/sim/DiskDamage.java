@@ -349,7 +349,7 @@ final class DiskDamage
     {
         if (Durability.ASYNC == settings.durability)
         {
-            world.hit(FaultKind.UNFORCED_LOSS);
+            world.hit(FaultKind.UNSYNCED_LOSS);
             if (!isStruck(node))
             {
                 struck[node.id()] = UNFORCED;

@@ -16,7 +16,7 @@ final class FaultInjector
         {FaultKind.PAUSE, FaultKind.PAUSE, FaultKind.STALL, FaultKind.STALL, FaultKind.HELD_UP,
          FaultKind.LONG_COMMAND};
     private static final FaultKind[] DISK_FAULTS =
-        {FaultKind.FAILED_WRITE, FaultKind.FAILED_FORCE, FaultKind.FAILED_FILE, FaultKind.DISK_FULL,
+        {FaultKind.FAILED_WRITE, FaultKind.FAILED_FSYNC, FaultKind.FAILED_FILE, FaultKind.DISK_FULL,
          FaultKind.SLOW_DISK, FaultKind.WRITE_BACK};
 
     /** So much likelier than the fault that nobody should notice is every other one. */
@@ -60,7 +60,7 @@ final class FaultInjector
         {
             world.latecomers().begin(world.leader());
         }
-        if (world.latecomers().isUnderWay() || (null != away && settings.isMuch && random.nextInt(4) > 0))
+        if (world.latecomers().isInFlight() || (null != away && settings.isMuch && random.nextInt(4) > 0))
         {
             // The others need a leader, or nobody who is away is left behind.
             return;
@@ -213,7 +213,7 @@ final class FaultInjector
     /** A snapshot gets its name: what if the process ends about now? */
     void beforeSnapshotIsNamed(final SimNode node)
     {
-        if (world.latecomers().isUnderWay())
+        if (world.latecomers().isInFlight())
         {
             // What comes of it takes a snapshot that is received whole.
             return;
@@ -229,7 +229,7 @@ final class FaultInjector
     /** A cut is rare and has many steps, so a process that ends at a random time hardly ever ends within one. */
     void beforeCut(final SimNode node)
     {
-        if (!world.isHealed() && !world.latecomers().isUnderWay() && settings.crashWeight > 0 && 0 == random.nextInt(6))
+        if (!world.isHealed() && !world.latecomers().isInFlight() && settings.crashWeight > 0 && 0 == random.nextInt(6))
         {
             node.disk().plan(
                 random.nextBoolean() ? FaultKind.POWER_CUT_AT_DISK : FaultKind.KILL_AT_DISK, random.nextInt(10));
@@ -256,7 +256,7 @@ final class FaultInjector
             {
                 if (random.nextBoolean())
                 {
-                    node.disk().planAtForce(kind, random.nextInt(60));
+                    node.disk().planAtFsync(kind, random.nextInt(60));
                 }
                 else
                 {
@@ -309,7 +309,7 @@ final class FaultInjector
         final FaultKind kind = DISK_FAULTS[random.nextInt(DISK_FAULTS.length)];
         switch (kind)
         {
-            case FAILED_WRITE, FAILED_FORCE, FAILED_FILE ->
+            case FAILED_WRITE, FAILED_FSYNC, FAILED_FILE ->
             {
                 if (node.isUp() && 0 == random.nextInt(3))
                 {

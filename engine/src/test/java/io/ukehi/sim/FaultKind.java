@@ -90,7 +90,7 @@ public enum FaultKind
     /** A write fails. */
     FAILED_WRITE,
     /** A force fails, and the operating system drops the data. */
-    FAILED_FORCE,
+    FAILED_FSYNC,
     /** A file cannot be created, allocated, renamed or deleted, or a directory cannot be forced. */
     FAILED_FILE,
     /** There is no room on the disk for a while. */
@@ -114,7 +114,7 @@ public enum FaultKind
     /** One of the two copies of term and vote, or of a mark, is damaged. */
     DAMAGED_COPY,
     /** A machine loses power although nothing was forced on it. */
-    UNFORCED_LOSS,
+    UNSYNCED_LOSS,
     /** All nodes stop, and the same entry is damaged on as many disks as the cluster must survive. */
     MINORITY_STRUCK,
     /** All nodes stop, and the same entry is damaged on one disk more than the cluster can survive. */

@@ -86,7 +86,7 @@ final class Hearing
     }
 
     /** Whether the node follows a leader that it heard within the shortest election timeout (thesis 4.2.3, 9.6). */
-    boolean isLoyal(final long listenedNs)
+    boolean hasRecentLeader(final long listenedNs)
     {
         return Role.FOLLOWER == raft.role() && RaftListener.NO_LEADER != raft.leaderId() && !isInVain(listenedNs);
     }

@@ -59,7 +59,7 @@ final class Latecomers
     /** A leader is there: a follower of it may hear it late from now on. */
     void begin(final SimNode leading)
     {
-        if (!settings.isOnRequest || isUnderWay() || null == leading || leading.isPaused() || 0 == random.nextInt(4))
+        if (!settings.isOnRequest || isInFlight() || null == leading || leading.isPaused() || 0 == random.nextInt(4))
         {
             return;
         }
@@ -80,7 +80,7 @@ final class Latecomers
     }
 
     /** Whether somebody hears its leader late. */
-    boolean isUnderWay()
+    boolean isInFlight()
     {
         return Stage.NOTHING != stage && world.timeNs() <= endNs;
     }
@@ -93,7 +93,7 @@ final class Latecomers
     /** A message is sent. True if it is dealt with here: kept back, lost, or brought as soon as can be. */
     boolean takes(final SimEvent event)
     {
-        if (!isUnderWay() || (event.from != leader.id() && event.node != leader.id()))
+        if (!isInFlight() || (event.from != leader.id() && event.node != leader.id()))
         {
             return false;
         }

@@ -125,7 +125,7 @@ final class Machine
         config.electionTimeoutMaxNs = ELECTION_MAX_NS;
         config.heartbeatIntervalNs = ELECTION_MIN_NS / 5;
         config.randomSeed = random.nextLong();
-        config.incarnation = random.nextLong() | 1;
+        config.runId = random.nextLong() | 1;
         config.logId = directory.logId();
         config.newIdentity = random.nextLong() | 1;
         config.bootstrapTimeoutNs = BOOTSTRAP_NS;
@@ -246,14 +246,14 @@ final class Machine
             !replica.raft().isAwaitingWitnesses();
     }
 
-    long lifeNumberOf(final int id)
+    long runNumberOf(final int id)
     {
-        return directory.cluster().lifeNumberOf(id);
+        return directory.cluster().runNumberOf(id);
     }
 
-    long lifeNumber()
+    long runNumber()
     {
-        return directory.cluster().lifeNumber();
+        return directory.cluster().runNumber();
     }
 
     @Override

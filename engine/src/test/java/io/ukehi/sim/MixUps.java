@@ -41,7 +41,7 @@ final class MixUps
     }
 
     /** A directory as it was, whose it is, and how many lives it had had. */
-    private record Copy(SimDisk disk, int address, long lives)
+    private record Copy(SimDisk disk, int address, long runIds)
     {
     }
 
@@ -266,7 +266,7 @@ final class MixUps
         switch (random.nextInt(9))
         {
             case 0 -> lose(machine);
-            case 1 -> copies.add(new Copy(machine.disk.afterKill(), machine.address, machine.lifeNumber()));
+            case 1 -> copies.add(new Copy(machine.disk.afterKill(), machine.address, machine.runNumber()));
             case 2, 3 -> restore(machine);
             case 4 -> swap(machine, machines.get(random.nextInt(machines.size())));
             case 5 -> cleanUp(machine);
@@ -327,10 +327,10 @@ final class MixUps
         for (final Copy copy : copies)
         {
             final boolean isRemembered = machines.stream().allMatch(other -> other == machine ||
-                other.memberId != machine.memberId && other.lifeNumberOf(machine.memberId) > copy.lives);
+                other.memberId != machine.memberId && other.runNumberOf(machine.memberId) > copy.runIds);
             if (copy.address == machine.address && isRemembered)
             {
-                tell("older copy, of life " + copy.lives, machine);
+                tell("older copy, of life " + copy.runIds, machine);
                 isStruck = true;
                 machine.disk = copy.disk.afterKill();
                 restored.add(machine);

@@ -33,7 +33,7 @@ final class MutantCatalogue
         timers();
         witnesses();
         MUTANTS.addAll(PushMutants.all());
-        MUTANTS.addAll(TapMutants.all());
+        MUTANTS.addAll(SubscriberMutants.all());
         MUTANTS.addAll(ClientMutants.all());
         MUTANTS.addAll(BudgetMutants.all());
         MUTANTS.addAll(DamageMutants.all());
@@ -160,16 +160,16 @@ final class MutantCatalogue
 
     private static void logWriting()
     {
-        add(51, "a batch is not forced", "internal/log/SegmentWriter",
-            "        segment.file().force();\n        final long nowNs", "        final long nowNs");
+        add(51, "a batch is not synced", "internal/log/SegmentWriter",
+            "        segment.file().fsync();\n        final long nowNs", "        final long nowNs");
         add(51, "what was only handed over counts as durable", "internal/log/FlushQueue",
             "final long number = completed;\n        if (number != collected)",
             "final long number = submitted;\n        if (number != collected)");
-        add(50, "a failed force is passed over", "internal/log/LogFlusher",
+        add(50, "a failed fsync is passed over", "internal/log/LogFlusher",
             "            onFailure(thrown);\n", "            queue.complete(queue.submitted());\n");
         add(49, "a mark vouches for the batch it comes with", "internal/log/SegmentWriter",
-            "        nextForced(0, commitIndex);\n",
-            "        final int begin = offset;\n        offset = end;\n        nextForced(0, commitIndex);\n" +
+            "        nextSynced(0, commitIndex);\n",
+            "        final int begin = offset;\n        offset = end;\n        nextSynced(0, commitIndex);\n" +
             "        offset = begin;\n");
         add(48, "a trailer does not count as a mark", "internal/segment/SegmentMarks",
             "if (number > newest.number())", "if (false)");
@@ -177,8 +177,8 @@ final class MutantCatalogue
             "            isHeaderDue = true;\n            next = segment.next;",
             "            next = segment.next;");
         add(42, "the name of a new segment is not made durable", "internal/log/SegmentSupply",
-            "                storage.forceDirectory();\n", "");
-        add(52, "a segment holds what it held in its life before", "internal/log/SpareSegments",
+            "                storage.fsyncDirectory();\n", "");
+        add(52, "a segment holds what it held in its runId before", "internal/log/SpareSegments",
             "                final StorageFile file =\n                    " +
             "storage.recycle(spare, name, config.segmentLength, config.writableMapping());\n",
             "                storage.rename(spare, name);\n" +
@@ -187,25 +187,25 @@ final class MutantCatalogue
             "catch (final StorageFullException ex)\n        {\n            discardPreparing();",
             "catch (final StorageFullException ex)\n        {\n            if (null != ex)\n            {\n" +
             "                throw new IllegalStateException(ex);\n            }\n            discardPreparing();");
-        add(1, "term and vote are not forced", "internal/log/TwoCopyFile",
-            "            file.force();\n", "");
+        add(1, "term and vote are not synced", "internal/log/TwoCopyFile",
+            "            file.fsync();\n", "");
     }
 
     private static void logCutting()
     {
-        add(21, "what was durable before a cut counts as durable behind it", "internal/log/LogCut",
+        add(21, "what was durable before a cut counts as durable behind it", "internal/log/LogTruncation",
             "        sync.onDurable();\n        chain.onChanged();", "        chain.onChanged();");
-        add(52, "a cut leaves the bytes in the file", "internal/log/LogCut",
-            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().force();\n",
+        add(52, "a cut leaves the bytes in the file", "internal/log/LogTruncation",
+            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
             "        segment.cut(index, cutAt);\n");
-        add(52, "a cut is not forced", "internal/log/LogCut",
-            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().force();\n",
+        add(52, "a cut is not synced", "internal/log/LogTruncation",
+            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
             "        segment.file().write(cutAt, segment.cut(index, cutAt));\n");
-        add(52, "a cut begins without lowering the mark", "internal/log/LogCut",
-            "        sync.forceMark();\n        removeAfter(keep);", "        removeAfter(keep);");
-        add(52, "a cut leaves later segments behind", "internal/log/LogCut",
+        add(52, "a cut begins without lowering the mark", "internal/log/LogTruncation",
+            "        sync.fsyncMark();\n        removeAfter(keep);", "        removeAfter(keep);");
+        add(52, "a cut leaves later segments behind", "internal/log/LogTruncation",
             "            storage.delete(file.name());\n", "");
-        add(52, "a cut forgets to forget terms", "internal/log/LogCut",
+        add(52, "a cut forgets to forget terms", "internal/log/LogTruncation",
             "        terms.truncateFrom(index);\n        setTail(segment, index - 1);\n" +
             "        sync.onReopened(segment);",
             "        setTail(segment, index - 1);\n        sync.onReopened(segment);");
@@ -220,7 +220,7 @@ final class MutantCatalogue
             "final boolean isVouched = at < marks.durablePosition() || RecoveryTable.Place.ZEROS != found ||");
         add(48, "a torn end is left where it is", "internal/log/LogRecovery",
             "found.isHeld() || found.isTorn || marks.hasTrailers()", "found.isHeld()");
-        add(50, "what a failed force left behind counts as durable", "internal/log/LogRecovery",
+        add(50, "what a failed fsync left behind counts as durable", "internal/log/LogRecovery",
             "        newest.file().write(0, SegmentHeader.LENGTH);\n" +
             "        newest.file().write(from, newest.end - from);\n", "");
         add(49, "a prepared segment is taken for the newest", "internal/segment/SegmentFiles",
@@ -257,8 +257,8 @@ final class MutantCatalogue
         add(48, "a doubt is over with the first entry that is verified", "internal/consensus/Doubt",
             "index >= doubtfulTo && !state.membership", "index > 0 && !state.membership");
         add(48, "a doubt is over before what was sent is durable", "internal/consensus/Follower",
-            "eligibility.vouchedFor(durableIndex)",
-            "Math.min(eligibility.vouchedFor(verifiedIndex), durableIndex)");
+            "eligibility.ackableIndex(durableIndex)",
+            "Math.min(eligibility.ackableIndex(verifiedIndex), durableIndex)");
         add(48, "a cluster's first entry comes before a majority may vote for it", "internal/consensus/Doubt",
             "vouchingCount < (bootstrap.isEarly() ? voters : Quorum.size(voters)) || !mayStand()", "false");
         add(48, "a doubt is not kept", "internal/log/DoubtFile",
@@ -290,7 +290,7 @@ final class MutantCatalogue
         add(26, "a read is confirmed by an earlier round", "internal/consensus/ReadRounds",
             "rounds[slot] = replicators.sendHeartbeats(false);", "rounds[slot] = replicators.answeredRound();");
         add(26, "a follower takes the answer to an earlier question", "internal/consensus/ReadIndex",
-            "if (NONE == requestId || reply.requestId != requestId || reply.incarnation != state.config.incarnation)",
+            "if (NONE == requestId || reply.requestId != requestId || reply.runId != state.config.runId)",
             "if (NONE == requestId)");
         add(26, "a read is answered though leadership has moved", "internal/replica/PendingReads",
             "        if (LOST == verdictIndexes[slot])\n", "        if (false)\n");
@@ -351,13 +351,13 @@ final class MutantCatalogue
 
     private static void snapshotFiles()
     {
-        add(42, "chunks of a snapshot are not forced", "internal/snapshot/SnapshotOutput",
-            "        part.file().force();\n        for (int chunk", "        for (int chunk");
-        add(42, "a snapshot's manifest is not forced", "internal/snapshot/SnapshotStore",
-            "            file.write(0, SnapshotManifest.FILE_LENGTH);\n            file.force();\n",
+        add(42, "chunks of a snapshot are not synced", "internal/snapshot/SnapshotOutput",
+            "        part.file().fsync();\n        for (int chunk", "        for (int chunk");
+        add(42, "a snapshot's manifest is not synced", "internal/snapshot/SnapshotStore",
+            "            file.write(0, SnapshotManifest.FILE_LENGTH);\n            file.fsync();\n",
             "            file.write(0, SnapshotManifest.FILE_LENGTH);\n");
         add(42, "a snapshot's name is not made durable", "internal/snapshot/SnapshotStore",
-            "        storage.rename(newName, name);\n        storage.forceDirectory();\n",
+            "        storage.rename(newName, name);\n        storage.fsyncDirectory();\n",
             "        storage.rename(newName, name);\n");
         add(42, "what is received is installed before it is durable", "internal/replica/SnapshotExchange",
             "        if (isFinishing)\n        {\n            return State.FINISHING;",
@@ -395,7 +395,7 @@ final class MutantCatalogue
             "return log.termAt(commitIndex) == term;");
         add(34, "who the members are is forgotten at a start", "internal/consensus/RaftState",
             "        readConfigurations(Math.max(log.firstIndex(), membership.index() + 1));\n", "");
-        add(34, "a configuration stays in force though its entry is cut", "internal/consensus/RaftState",
+        add(34, "a configuration stays in fsync though its entry is cut", "internal/consensus/RaftState",
             "if (membership.onCut(index))", "if (false)");
         add(35, "a joint configuration is left by who began it or by nobody", "internal/consensus/ConfigurationChange",
             "if (!state.isSettled() || appender.isHoldingBack())",
@@ -434,16 +434,16 @@ final class MutantCatalogue
 
     private static void clusters()
     {
-        add(40, "an older copy of a directory goes on as if it were none", "internal/consensus/Lives",
-            "if (!isOnDirectory(known, introduction.knownLifeNumber) && copies.onOlderCopy())", "if (false)");
+        add(40, "an older copy of a directory goes on as if it were none", "internal/consensus/RunIds",
+            "if (!isOnDirectory(known, introduction.knownRunNumber) && copies.onOlderCopy())", "if (false)");
         add(40, "a new cluster does not wait for silent members", "internal/consensus/Bootstrap",
             "return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;", "return false;");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
             "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)");
-        add(40, "new rules begin before all members know them", "internal/consensus/Agreement",
+        add(40, "new rules begin before all members know them", "internal/consensus/ClusterLimits",
             "Math.min(least, peer.rulesVersion) : 0;", "Math.min(least, peer.rulesVersion) : least;");
         add(40, "the rules of a snapshot are passed over", "internal/replica/StateLoad",
-            "        applier.agreements().applyRulesVersion(agreed, input.manifest().index());\n", "");
+            "        applier.appliedLimits().applyRulesVersion(agreed, input.manifest().index());\n", "");
         add(40, "members begin a cluster though their settings differ", "internal/consensus/Bootstrap",
             "isPossible = 0 == nowDifferent.length &&", "isPossible =");
     }
@@ -458,8 +458,8 @@ final class MutantCatalogue
         add(10, "a node that stood still takes the others for silent", "internal/consensus/ListeningClock",
             "timeNs += heartbeatNs;", "timeNs += lengthNs;");
         add(6, "a node that stands is not refused by those who hear a leader", "internal/consensus/Election",
-            "final boolean isRefusedByLoyalty = term > state.term() && isElectable && isLoyal();",
-            "final boolean isRefusedByLoyalty = false;");
+            "final boolean isRefusedForRecentLeader = term > state.term() && isElectable && hasRecentLeader();",
+            "final boolean isRefusedForRecentLeader = false;");
     }
 
     private static void timers()
@@ -483,11 +483,11 @@ final class MutantCatalogue
             new Mutant.Edit("private final int applyLimit;", "private final int applyLimit; private int own;"),
             new Mutant.Edit("config.timerCapacity = limits", "config.timerCapacity = own = limits"),
             new Mutant.Edit("final int applied = applier.apply(\n",
-                "applier.agreements().applyLimits(raft.configuration().withHeapLimits(own, 1));" +
+                "applier.appliedLimits().applyLimits(raft.configuration().withHeapLimits(own, 1));" +
                 "final int applied = applier.apply("))));
         add(71, "a snapshot does not bring the timer limit", "internal/replica/StateLoad",
-            "applier.agreements().applyLimits(agreed);",
-            "applier.agreements().applyLimits(Configuration.NONE.withStateLimit(agreed.stateLimit()));");
+            "applier.appliedLimits().applyLimits(agreed);",
+            "applier.appliedLimits().applyLimits(Configuration.NONE.withStateLimit(agreed.stateLimit()));");
     }
 
     private static void witnesses()

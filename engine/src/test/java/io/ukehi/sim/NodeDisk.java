@@ -25,7 +25,7 @@ final class NodeDisk implements SimDiskFaults
     private SimDisk disk = new SimDisk();
     private FaultKind planned;
     private int countdown;
-    private boolean isAtForce;
+    private boolean isAtFsync;
     /** Of the present life: power is gone, or the process is. */
     private boolean isPowerCut;
     private boolean isDead;
@@ -48,14 +48,14 @@ final class NodeDisk implements SimDiskFaults
     {
         planned = kind;
         countdown = operationsAhead;
-        isAtForce = false;
+        isAtFsync = false;
     }
 
     /** Lets power go, or the process die, before a force some way ahead: when most is written and nothing is safe. */
-    void planAtForce(final FaultKind kind, final int operationsAhead)
+    void planAtFsync(final FaultKind kind, final int operationsAhead)
     {
         plan(kind, operationsAhead);
-        isAtForce = true;
+        isAtFsync = true;
     }
 
     /** Whether the node died in an operation, even if nobody has heard of it. */
@@ -138,9 +138,9 @@ final class NodeDisk implements SimDiskFaults
         final boolean isMet = switch (planned)
         {
             case FAILED_WRITE -> Operation.WRITE == operation;
-            case FAILED_FORCE -> Operation.FORCE == operation;
-            case FAILED_FILE -> Operation.WRITE != operation && Operation.FORCE != operation;
-            default -> !isAtForce || Operation.FORCE == operation;
+            case FAILED_FSYNC -> Operation.FSYNC == operation;
+            case FAILED_FILE -> Operation.WRITE != operation && Operation.FSYNC != operation;
+            default -> !isAtFsync || Operation.FSYNC == operation;
         };
         if (!isMet)
         {

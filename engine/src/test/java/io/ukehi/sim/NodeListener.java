@@ -23,7 +23,7 @@ final class NodeListener extends ClientReplies
 
     NodeListener(final World world, final SimNode node)
     {
-        super(() -> node.gateway().gateway);
+        super(() -> node.frontend().frontend);
         this.world = world;
         this.node = node;
     }
@@ -54,7 +54,7 @@ final class NodeListener extends ClientReplies
     public void onConfiguration(final Configuration configuration, final long index)
     {
         world.members().onInForce(node, configuration, index);
-        node.gateway().onConfiguration(configuration, index);
+        node.frontend().onConfiguration(configuration, index);
         if (node.isLeader())
         {
             world.users().onMembers(configuration);

@@ -33,7 +33,7 @@ final class OtherCluster implements StateMachine
      */
     boolean isMistakenForMember;
     private final World world;
-    private final SimGateway gateway;
+    private final SimFrontend frontend;
     private final Replica replica;
     private long wakeNs = Station.NEVER;
 
@@ -47,7 +47,7 @@ final class OtherCluster implements StateMachine
         this.world = world;
         this.placeId = placeId;
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(placeId));
-        gateway = new SimGateway(world, memberId, new Station(channel, null, 0, this::wake), random);
+        frontend = new SimFrontend(world, memberId, new Station(channel, null, 0, this::wake), random);
         final RaftConfig config = new RaftConfig(memberId);
         config.configuration = Configuration.ofVoters(memberId);
         config.bootstrapTimeoutNs = isBegun ? 0 : Long.MAX_VALUE / 4;
@@ -55,7 +55,7 @@ final class OtherCluster implements StateMachine
         config.maxCommandLength = world.dialect().maxCommandLength();
         final InMemoryHardState hardState = new InMemoryHardState();
         hardState.store(isBegun && random.nextBoolean() ? 1_000_000 : 0, HardStateStore.NO_VOTE);
-        final ClientReplies replies = new ClientReplies(() -> gateway.gateway)
+        final ClientReplies replies = new ClientReplies(() -> frontend.frontend)
         {
             @Override
             protected Replica replica()
@@ -73,8 +73,8 @@ final class OtherCluster implements StateMachine
         replica = new Replica(config, new InMemoryLog(), hardState, doubt, new RecordingSender(memberId), this,
             new ReplicaLimits(64), replies);
         replica.start();
-        gateway.serve(replica);
-        gateway.gateway.onMembers(1_000_000, memberId + "=" + ClientNetwork.addressOf(placeId));
+        frontend.serve(replica);
+        frontend.frontend.onMembers(1_000_000, memberId + "=" + ClientNetwork.addressOf(placeId));
         // It has been running for long.
         for (long seconds = 100; seconds > 0; seconds--)
         {
@@ -105,15 +105,15 @@ final class OtherCluster implements StateMachine
     private void cycle(final long nowNs)
     {
         replica.onCycle(nowNs, 1_800_000_000_000_000_000L + nowNs);
-        gateway.poll(nowNs);
+        frontend.poll(nowNs);
         replica.doWork();
-        gateway.send(nowNs);
+        frontend.send(nowNs);
     }
 
     void end()
     {
         replica.stop();
-        gateway.close();
+        frontend.close();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class RepairCluster
     private final Durability durability;
     private final int segmentLength;
     private long nowNs;
-    private long incarnation;
+    private long runId;
 
     RepairCluster(final Durability durability, final int segmentLength)
     {
@@ -160,7 +160,7 @@ final class RepairCluster
                 .bootId(bootId)
                 .logId(logId), () -> nowNs);
             final RaftConfig config = new RaftConfig(id, IDS);
-            config.incarnation = ++incarnation;
+            config.runId = ++runId;
             config.initialCommitIndex = wal.recovery().commitIndex();
             digest = 0;
             applied.clear();

@@ -32,7 +32,7 @@ class SimDiskTest
     {
         final StorageFile file = disk.create("a", LENGTH, mapping);
         file.allocate(LENGTH);
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         return file;
     }
 
@@ -43,12 +43,12 @@ class SimDiskTest
 
     @ParameterizedTest
     @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNFORCED"})
-    void shouldKeepWhatWasForced(final Storage.Mapping mapping)
+    void shouldKeepWhatWasSynced(final Storage.Mapping mapping)
     {
         final StorageFile file = file(mapping);
         file.buffer().setMemory(0, LENGTH, (byte)7);
         file.write(0, LENGTH);
-        file.force();
+        file.fsync();
         for (int i = 0; i < 20; i++)
         {
             final SimDisk found = disk.afterPowerCut(new SplittableRandom(i));
@@ -59,7 +59,7 @@ class SimDiskTest
 
     @ParameterizedTest
     @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNFORCED"})
-    void shouldKeepAnySubsetOfTheSectorsThatWereNotForced(final Storage.Mapping mapping)
+    void shouldKeepAnySubsetOfTheSectorsThatWereNotSynced(final Storage.Mapping mapping)
     {
         final StorageFile file = file(mapping);
         file.buffer().setMemory(0, LENGTH, (byte)7);
@@ -85,13 +85,13 @@ class SimDiskTest
     {
         final StorageFile file = file(Storage.Mapping.PRIVATE);
         file.buffer().setMemory(0, LENGTH, (byte)7);
-        file.force();
+        file.fsync();
         assertEquals(0, at(disk.afterKill(), 0));
         assertEquals(0, at(disk.afterPowerCut(new SplittableRandom(0)), 0));
     }
 
     @Test
-    void shouldKeepAnyStateOfASectorSinceTheLastForce()
+    void shouldKeepAnyStateOfASectorSinceTheLastFsync()
     {
         final StorageFile file = file(Storage.Mapping.PRIVATE);
         for (int value = 1; value <= 3; value++)
@@ -108,11 +108,11 @@ class SimDiskTest
     }
 
     @Test
-    void shouldLeaveUnforcedNamesToChance()
+    void shouldLeaveUnsyncedNamesToChance()
     {
         disk.create("old", LENGTH, Storage.Mapping.PRIVATE).allocate(LENGTH);
         disk.create("gone", LENGTH, Storage.Mapping.PRIVATE).allocate(LENGTH);
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         disk.create("new", LENGTH, Storage.Mapping.PRIVATE).allocate(LENGTH);
         disk.rename("old", "renamed");
         disk.delete("gone");
@@ -125,15 +125,15 @@ class SimDiskTest
         }
         assertEquals(8, seen.size());
         assertEquals(List.of("new", "renamed"), List.of(disk.afterKill().list()));
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         assertEquals(List.of("new", "renamed"), List.of(disk.afterPowerCut(new SplittableRandom(1)).list()));
     }
 
     @Test
-    void shouldLeaveTheLengthToChanceWhenAFileWasNeverForced()
+    void shouldLeaveTheLengthToChanceWhenAFileWasNeverSynced()
     {
         disk.create("a", LENGTH, Storage.Mapping.PRIVATE);
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         final Set<Integer> seen = new HashSet<>();
         for (int i = 0; i < 100; i++)
         {
@@ -143,15 +143,15 @@ class SimDiskTest
     }
 
     @Test
-    void shouldForgetWhatAFailedForceWasToKeepAndSucceedWithoutItLater()
+    void shouldForgetWhatAFailedFsyncWasToKeepAndSucceedWithoutItLater()
     {
         final StorageFile file = file(Storage.Mapping.PRIVATE);
         file.buffer().setMemory(0, LENGTH, (byte)7);
         file.write(0, LENGTH);
-        disk.faults(SimDiskFaults.failing(SimDiskFaults.Operation.FORCE, () -> true));
-        assertThrows(StorageException.class, file::force);
+        disk.faults(SimDiskFaults.failing(SimDiskFaults.Operation.FSYNC, () -> true));
+        assertThrows(StorageException.class, file::fsync);
         disk.faults(SimDiskFaults.NONE);
-        file.force();
+        file.fsync();
         assertEquals(7, at(disk.afterKill(), 0));
         final byte[] found = disk.afterPowerCut(new SplittableRandom(1)).contents("a");
         int missing = 0;
@@ -161,7 +161,7 @@ class SimDiskTest
         }
         assertTrue(missing > 0, "some of it never arrives");
         file.write(0, LENGTH);
-        file.force();
+        file.fsync();
         assertEquals(7, at(disk.afterPowerCut(new SplittableRandom(1)), 7), "unless it is written again");
     }
 
@@ -173,7 +173,7 @@ class SimDiskTest
             SimDiskFaults.Operation.WRITE == operation ? SimDiskFaults.Fate.LOST : SimDiskFaults.Fate.DONE);
         file.buffer().putByte(0, (byte)7);
         file.write(0, 1);
-        file.force();
+        file.fsync();
         assertEquals(7, at(disk.afterKill(), 0));
         assertEquals(0, at(disk.afterPowerCut(new SplittableRandom(1)), 0));
     }
@@ -204,7 +204,7 @@ class SimDiskTest
         final StorageFile file = file(Storage.Mapping.PRIVATE);
         disk.faults(SimDiskFaults.powerCutAt(disk.operations() + 1));
         file.write(0, 512);
-        assertThrows(SimDisk.PowerCut.class, file::force);
+        assertThrows(SimDisk.PowerCut.class, file::fsync);
         assertTrue(disk.isOff());
         assertThrows(SimDisk.PowerCut.class, disk::list);
         assertThrows(SimDisk.PowerCut.class, () -> disk.open("a", Storage.Mapping.READ_ONLY));
@@ -220,7 +220,7 @@ class SimDiskTest
         assertEquals(0, reader.buffer().getByte(5));
         writer.write(5, 1);
         assertEquals(7, reader.buffer().getByte(5));
-        writer.force();
+        writer.fsync();
         disk.flipBit("a", 5, 0);
         assertEquals(6, reader.buffer().getByte(5));
         assertEquals(6, disk.afterPowerCut(new SplittableRandom(2)).contents("a")[5]);
@@ -232,7 +232,7 @@ class SimDiskTest
         final byte[] old = new byte[4 * SegmentHeader.LENGTH];
         Arrays.fill(old, (byte)7);
         disk.put("old", old);
-        disk.recycle("old", "new", old.length, Storage.Mapping.STAGED_UNFORCED).allocate(old.length);
+        disk.recycle("old", "new", old.length, Storage.Mapping.STAGED_UNSYNCED).allocate(old.length);
         assertArrayEquals(new byte[old.length], disk.afterKill().contents("new"));
         boolean isBack = false;
         for (int i = 0; i < 50; i++)

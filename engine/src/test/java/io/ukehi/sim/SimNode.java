@@ -35,8 +35,8 @@ import org.agrona.DirectBuffer;
 final class SimNode implements RaftInvariants.Replica
 {
     private static final int READ_QUEUE_LENGTH = 8 * 1024;
-    private static final long CLUSTER_ID = SimGateway.CLUSTER_ID;
-    private static final int GROUP_ID = SimGateway.GROUP_ID;
+    private static final long CLUSTER_ID = SimFrontend.CLUSTER_ID;
+    private static final int GROUP_ID = SimFrontend.GROUP_ID;
     private static final int SNAPSHOT_CHUNK_LENGTH = 512;
     private static final int FEW_TIMERS = 8;
     private static final int SHORT_LIMIT_PART = 3;
@@ -58,7 +58,7 @@ final class SimNode implements RaftInvariants.Replica
     private SnapshotStore snapshots;
     private Replica replica;
     private PeerAdapter adapter;
-    private SimGateway gateway;
+    private SimFrontend frontend;
     private RecoveryReport recovery;
     private boolean isUp;
     private long bootId = 1;
@@ -139,7 +139,7 @@ final class SimNode implements RaftInvariants.Replica
         ownTime.begin();
         listened.begin(clock.nanoTime());
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
-        gateway = new SimGateway(world, id, new Station(channel, null, id, this::wakeForClient), random);
+        frontend = new SimFrontend(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
         final StateMachine started = world.programs().start(id, random);
         final StateMachine program = world.hasLongReplies() ? new LongReplies(started, this) : started;
@@ -164,7 +164,7 @@ final class SimNode implements RaftInvariants.Replica
             .introductions(replica.raft()::onIntroduction);
         isUp = true;
         pausedUntilNs = 0;
-        gateway.serve(replica);
+        frontend.serve(replica);
         replica.start();
     }
 
@@ -176,22 +176,22 @@ final class SimNode implements RaftInvariants.Replica
         }
     }
 
-    SimGateway gateway()
+    SimFrontend frontend()
     {
-        return gateway;
+        return frontend;
     }
 
     /** One cycle without what is heard: that comes as events of its own. Returns work done. */
     int cycle()
     {
         beginCycle();
-        int workCount = gateway.poll(cycleNs);
+        int workCount = frontend.poll(cycleNs);
         rules.beforeCycle(replica.raft());
         final boolean wasReceiving = world.latecomers().isAwaited(this) && isReceiving();
         introduce();
         workCount += replica.doWork();
         world.subscribers().check(this);
-        workCount += gateway.send(cycleNs);
+        workCount += frontend.send(cycleNs);
         rules.checkApplied(replica);
         if (wasReceiving && !isReceiving())
         {
@@ -304,7 +304,7 @@ final class SimNode implements RaftInvariants.Replica
         clock.worldTime(world.timeNs());
         isUp = false;
         replica.stop();
-        gateway.gateway.close();
+        frontend.frontend.close();
         wal.close();
     }
 
@@ -316,9 +316,9 @@ final class SimNode implements RaftInvariants.Replica
         log.detach();
         hardState.detach();
         doubt.detach();
-        if (null != gateway)
+        if (null != frontend)
         {
-            gateway.close();
+            frontend.close();
         }
         if (null != replica)
         {
@@ -347,9 +347,9 @@ final class SimNode implements RaftInvariants.Replica
     }
 
     /** Whether this node follows a leader that it has heard within the shortest election timeout. */
-    boolean isLoyal()
+    boolean hasRecentLeader()
     {
-        return hearing.isLoyal(listened.ns());
+        return hearing.hasRecentLeader(listened.ns());
     }
 
     long snapshotIndex()

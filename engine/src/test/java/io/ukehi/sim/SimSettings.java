@@ -385,7 +385,7 @@ final class SimSettings
         config.maxInflightBytes = maxInflightBytes;
         config.maxInflightMessages = maxInflightMessages();
         config.randomSeed = ofNode.nextLong();
-        config.incarnation = ofNode.nextLong() | 1;
+        config.runId = ofNode.nextLong() | 1;
         config.logId = logId;
         config.newIdentity = ofNode.nextLong() | 1;
         config.bootstrapTimeoutNs = bootstrapNs();

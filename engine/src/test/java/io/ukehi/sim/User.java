@@ -119,7 +119,7 @@ abstract class User implements IdleStrategy
         // Every setting is given, so that no property or variable changes a run.
         final ClientContext context = new ClientContext()
             .endpoints(ClientNetwork.endpoints(members))
-            .clusterId(SimGateway.CLUSTER_ID).groupId(SimGateway.GROUP_ID).groups(1)
+            .clusterId(SimFrontend.CLUSTER_ID).groupId(SimFrontend.GROUP_ID).groups(1)
             .clusterIdentity(namesCluster ? HexFormat.of().toHexDigits(world.users().identity()) : null)
             .embeddedDriver(true).useDriverInvoker(false).securityDirectoryName(null).aeronDirectoryName(null)
             .responseChannel("").responseStreamId(0).termLength(0).maxCommandLength(SimApplication.MAX_LENGTH)

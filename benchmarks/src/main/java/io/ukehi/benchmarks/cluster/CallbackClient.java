@@ -22,7 +22,7 @@ abstract class CallbackClient implements EchoClient
 
     private final ManyToOneRingBuffer ends = new ManyToOneRingBuffer(
         new UnsafeBuffer(BufferUtil.allocateDirectAligned(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH, 64)));
-    private int underWay;
+    private int inFlight;
 
     /** Hands a command to the system, and has {@link #onEnd} called once for it. */
     abstract void send(byte[] command, long stampNs);
@@ -30,11 +30,11 @@ abstract class CallbackClient implements EchoClient
     @Override
     public boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (leaderId() < 0 || underWay >= LIMIT)
+        if (leaderId() < 0 || inFlight >= LIMIT)
         {
             return false;
         }
-        underWay++;
+        inFlight++;
         final byte[] command = new byte[length];
         buffer.getBytes(offset, command);
         send(command, buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN));
@@ -54,7 +54,7 @@ abstract class CallbackClient implements EchoClient
     {
         return ends.read((type, buffer, index, length) ->
         {
-            underWay--;
+            inFlight--;
             if (ECHO == type)
             {
                 listener.onEcho(buffer.getLong(index));

@@ -42,7 +42,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     private static final int LONGEST_WARM_UP_S = 60;
     /** For a load that this JVM has compiled before. */
     private static final int LONGEST_REPEATED_WARM_UP_S = 8;
-    private static final int MODEL_FORCE_DEFAULT_US = 100;
+    private static final int MODEL_FSYNC_DEFAULT_US = 100;
     private static final String LOGS_NAME = "ukehi-bench";
 
     @Option(names = "--systems", split = ",", defaultValue = "aeron-echo,ukehi,aeron-cluster",
@@ -101,11 +101,11 @@ public final class ClusterBenchmark implements Callable<Integer>
     @Option(names = "--model-fsync", paramLabel = "MICROSECONDS",
         description = "Gives each of Ukehi's members a modelled disk of its own, on which an fsync takes so long. " +
             "The logs are in /dev/shm, and nothing is durable.")
-    private Integer modelForceUs;
+    private Integer modelFsyncUs;
 
     @Option(names = "--model-writes", paramLabel = "PER_SECOND",
         description = "The modelled disk completes at most so many writes a second, as a cloud volume does. " +
-            "Without --model-fsync, an fsync takes " + MODEL_FORCE_DEFAULT_US + " us.")
+            "Without --model-fsync, an fsync takes " + MODEL_FSYNC_DEFAULT_US + " us.")
     private Integer modelWrites;
 
     @Option(names = "--model-slice", paramLabel = "MILLISECONDS", defaultValue = "0",
@@ -257,14 +257,14 @@ public final class ClusterBenchmark implements Callable<Integer>
     /** Null for the real disks. */
     private DiskModel disk()
     {
-        return null == modelForceUs && null == modelWrites && 0 == modelSliceMs ? null : new DiskModel(
-            null == modelForceUs ? MODEL_FORCE_DEFAULT_US : modelForceUs, null == modelWrites ? 0 : modelWrites,
+        return null == modelFsyncUs && null == modelWrites && 0 == modelSliceMs ? null : new DiskModel(
+            null == modelFsyncUs ? MODEL_FSYNC_DEFAULT_US : modelFsyncUs, null == modelWrites ? 0 : modelWrites,
             modelSliceMs);
     }
 
     private void prepareModel()
     {
-        if (disk().forceUs() < 0 || null != modelWrites && modelWrites < 1)
+        if (disk().fsyncUs() < 0 || null != modelWrites && modelWrites < 1)
         {
             throw new ParameterException(
                 spec.commandLine(), "--model-fsync must be 0 or more, and --model-writes must be 1 or more");

@@ -5,23 +5,23 @@ import java.util.concurrent.TimeUnit;
 /**
  * A model of a disk that one member has for itself. Its files are in memory, so nothing is durable.
  *
- * @param forceUs         that each fsync takes at least.
+ * @param fsyncUs         that each fsync takes at least.
  * @param writesPerSecond that the disk completes at most; 0 for no limit.
  * @param sliceMs         for which that limit is a quota that may be used at once; 0 if writes are evenly spaced.
  */
-record DiskModel(int forceUs, int writesPerSecond, int sliceMs)
+record DiskModel(int fsyncUs, int writesPerSecond, int sliceMs)
 {
     String title()
     {
-        return "modelled disk of " + forceUs + " us" +
+        return "modelled disk of " + fsyncUs + " us" +
             (0 == writesPerSecond ? "" : " and " + writesPerSecond + " writes/s") +
             (0 == sliceMs ? "" : " in slices of " + sliceMs + " ms");
     }
 
     /** The least time of an fsync that has one write. */
-    long leastForceNs()
+    long leastFsyncNs()
     {
-        return Math.max(TimeUnit.MICROSECONDS.toNanos(forceUs), 0 == sliceMs ? writeNs() : 0);
+        return Math.max(TimeUnit.MICROSECONDS.toNanos(fsyncUs), 0 == sliceMs ? writeNs() : 0);
     }
 
     long writeNs()
@@ -33,7 +33,7 @@ record DiskModel(int forceUs, int writesPerSecond, int sliceMs)
     @Override
     public String toString()
     {
-        return forceUs + "," + writesPerSecond + "," + sliceMs;
+        return fsyncUs + "," + writesPerSecond + "," + sliceMs;
     }
 
     /** Returns null for the text of null. */

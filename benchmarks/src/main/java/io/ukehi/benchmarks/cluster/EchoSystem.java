@@ -47,7 +47,7 @@ interface EchoSystem
     default double floorUs(final ClusterSettings settings, final Floor floor)
     {
         return floor.roundTripUs() * ((isInProcessOnly() ? 0 : 1) + (memberCount(settings) > 1 ? 1 : 0)) +
-            (Durability.ASYNC == settings.durability() ? 0 : floor.forceUs());
+            (Durability.ASYNC == settings.durability() ? 0 : floor.fsyncUs());
     }
 
     /** Who runs its members, where they are in this process. */

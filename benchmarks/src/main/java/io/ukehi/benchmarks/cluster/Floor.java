@@ -1,6 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
-import io.ukehi.internal.cli.load.ForceProbe;
+import io.ukehi.internal.cli.load.FsyncProbe;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
 import java.io.PrintStream;
@@ -18,9 +18,9 @@ import org.HdrHistogram.Histogram;
  * What this machine takes for the steps that no system can leave out.
  *
  * @param roundTripUs median of a bare Aeron echo.
- * @param forceUs     median of a bare fsync while all members that share a disk do the same; 0 if nothing is synced.
+ * @param fsyncUs     median of a bare fsync while all members that share a disk do the same; 0 if nothing is synced.
  */
-record Floor(double roundTripUs, double forceUs)
+record Floor(double roundTripUs, double fsyncUs)
 {
     private static final long TIME_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,17 +36,17 @@ record Floor(double roundTripUs, double forceUs)
         out.printf("a bare Aeron echo: p50 %.1f us%n", roundTripUs);
         if (!isSynced || null != settings.disk())
         {
-            return new Floor(roundTripUs, isSynced ? settings.disk().leastForceNs() / 1e3 : 0);
+            return new Floor(roundTripUs, isSynced ? settings.disk().leastFsyncNs() / 1e3 : 0);
         }
         final Path directory = Files.createDirectories(settings.directories().getFirst());
         final int writers = Math.ceilDiv(settings.nodes(), settings.directories().size());
-        final double aloneUs = forceUs(directory, 1, out);
-        return new Floor(roundTripUs, 1 == writers ? aloneUs : forceUs(directory, writers, out));
+        final double aloneUs = fsyncUs(directory, 1, out);
+        return new Floor(roundTripUs, 1 == writers ? aloneUs : fsyncUs(directory, writers, out));
     }
 
-    private static double forceUs(final Path directory, final int writers, final PrintStream out) throws Exception
+    private static double fsyncUs(final Path directory, final int writers, final PrintStream out) throws Exception
     {
-        final Callable<Histogram> probe = () -> ForceProbe.timesNs(directory, 4096);
+        final Callable<Histogram> probe = () -> FsyncProbe.timesNs(directory, 4096);
         final Histogram sum = new Histogram(3);
         try (ExecutorService threads = Executors.newFixedThreadPool(writers))
         {

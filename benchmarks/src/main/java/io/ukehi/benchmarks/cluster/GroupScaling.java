@@ -181,7 +181,7 @@ final class GroupScaling
                 Part.LEADER : Part.FOLLOWERS;
         }
 
-        private Map<Part, Long> processorTimes()
+        private Map<Part, Long> cpuTimes()
         {
             final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
             final Map<Part, Long> times = new EnumMap<>(Part.class);
@@ -209,7 +209,7 @@ final class GroupScaling
         Result measure()
         {
             LockSupport.parkNanos(warmupNs);
-            final Map<Part, Long> before = processorTimes();
+            final Map<Part, Long> before = cpuTimes();
             final long countBefore = sum();
             final long beganNs = System.nanoTime();
             while (System.nanoTime() - beganNs < measureNs)
@@ -219,7 +219,7 @@ final class GroupScaling
             final double count = Math.max(1, sum() - countBefore);
             final double seconds = (System.nanoTime() - beganNs) / 1e9;
             final Map<Part, Double> times = new EnumMap<>(Part.class);
-            processorTimes().forEach((part, ns) -> times.put(part, (ns - before.getOrDefault(part, 0L)) / count));
+            cpuTimes().forEach((part, ns) -> times.put(part, (ns - before.getOrDefault(part, 0L)) / count));
             return new Result(count / seconds, times);
         }
 

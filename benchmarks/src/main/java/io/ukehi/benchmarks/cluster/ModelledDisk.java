@@ -39,10 +39,10 @@ final class ModelledDisk
     }
 
     /** Waits as long as an fsync with so many writes takes. */
-    void force(final int writes)
+    void fsync(final int writes)
     {
         final long nowNs = clock.nanoTime();
-        sleeper.accept(nowNs + Math.max(TimeUnit.MICROSECONDS.toNanos(model.forceUs()), enqueue(writes, nowNs)));
+        sleeper.accept(nowNs + Math.max(TimeUnit.MICROSECONDS.toNanos(model.fsyncUs()), enqueue(writes, nowNs)));
     }
 
     /** Returns the time until the writes are done. */

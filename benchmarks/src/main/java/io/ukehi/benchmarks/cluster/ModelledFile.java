@@ -10,14 +10,14 @@ final class ModelledFile implements StorageFile
 {
     private final StorageFile file;
     private final ModelledDisk disk;
-    private final boolean isAllocationForced;
+    private final boolean isAllocationSynced;
     private final BitSet dirtyPages = new BitSet();
 
-    ModelledFile(final StorageFile file, final ModelledDisk disk, final boolean isAllocationForced)
+    ModelledFile(final StorageFile file, final ModelledDisk disk, final boolean isAllocationSynced)
     {
         this.file = file;
         this.disk = disk;
-        this.isAllocationForced = isAllocationForced;
+        this.isAllocationSynced = isAllocationSynced;
     }
 
     @Override
@@ -65,9 +65,9 @@ final class ModelledFile implements StorageFile
     @Override
     public int allocate(final int maxBytes)
     {
-        if (isAllocationForced)
+        if (isAllocationSynced)
         {
-            disk.force(Math.ceilDiv(Math.min(maxBytes, length()), ModelledDisk.WRITE_LENGTH));
+            disk.fsync(Math.ceilDiv(Math.min(maxBytes, length()), ModelledDisk.WRITE_LENGTH));
         }
         return file.allocate(maxBytes);
     }
@@ -105,9 +105,9 @@ final class ModelledFile implements StorageFile
     }
 
     @Override
-    public void force()
+    public void fsync()
     {
-        disk.force(takeWrites());
+        disk.fsync(takeWrites());
     }
 
     private synchronized int takeWrites()

@@ -15,7 +15,7 @@ record ModelledStorage(Storage files, ModelledDisk disk) implements Storage
     @Override
     public StorageFile create(final String name, final int length, final Mapping mapping)
     {
-        return new ModelledFile(files.create(name, length, mapping), disk, Mapping.STAGED_UNFORCED != mapping);
+        return new ModelledFile(files.create(name, length, mapping), disk, Mapping.STAGED_UNSYNCED != mapping);
     }
 
     @Override
@@ -39,21 +39,21 @@ record ModelledStorage(Storage files, ModelledDisk disk) implements Storage
     @Override
     public boolean deletePart(final String name, final int maxBytes)
     {
-        disk.force(1);
+        disk.fsync(1);
         return files.deletePart(name, maxBytes);
     }
 
     @Override
     public StorageFile recycle(final String from, final String to, final int length, final Mapping mapping)
     {
-        disk.force(1);
+        disk.fsync(1);
         return new ModelledFile(files.recycle(from, to, length, mapping), disk, false);
     }
 
     @Override
-    public void forceDirectory()
+    public void fsyncDirectory()
     {
-        disk.force(1);
+        disk.fsync(1);
     }
 
     @Override

@@ -19,9 +19,9 @@ class ModelledDiskTest
     private final List<Long> waitsUs = new ArrayList<>();
 
     /** Its clock stands still, so each fsync meets the queue of all before it. */
-    private ModelledDisk disk(final int forceUs, final int writesPerSecond)
+    private ModelledDisk disk(final int fsyncUs, final int writesPerSecond)
     {
-        return new ModelledDisk(new DiskModel(forceUs, writesPerSecond, 0), () -> 0, ns -> waitsUs.add(ns / 1_000));
+        return new ModelledDisk(new DiskModel(fsyncUs, writesPerSecond, 0), () -> 0, ns -> waitsUs.add(ns / 1_000));
     }
 
     @Test
@@ -30,7 +30,7 @@ class ModelledDiskTest
         final ModelledDisk disk = new ModelledDisk(new DiskModel(100, 100, 20), () -> 0, ns -> waitsUs.add(ns / 1_000));
         for (int i = 0; i < 5; i++)
         {
-            disk.force(1);
+            disk.fsync(1);
         }
         assertEquals(List.of(100L, 100L, 20_000L, 20_000L, 40_000L), waitsUs);
     }
@@ -39,7 +39,7 @@ class ModelledDiskTest
     void shouldTakeTheLongerOfItsLatencyAndItsQueue()
     {
         final ModelledDisk disk = disk(2_500, 1_000);
-        IntStream.of(1, 1, 2).forEach(disk::force);
+        IntStream.of(1, 1, 2).forEach(disk::fsync);
         assertEquals(List.of(2_500L, 2_500L, 4_000L), waitsUs);
     }
 
@@ -47,16 +47,16 @@ class ModelledDiskTest
     void shouldCountEachRunOfPagesAndEach256KiBAsAWrite(@TempDir final Path directory)
     {
         try (Storage storage = new ModelledStorage(FileStorage.open(directory), disk(0, 1_000));
-            StorageFile file = storage.create("file", MIB, Storage.Mapping.STAGED_UNFORCED))
+            StorageFile file = storage.create("file", MIB, Storage.Mapping.STAGED_UNSYNCED))
         {
             file.allocate(MIB);
             file.write(0, 10);
             file.write(4_096, 10);
-            file.force();
+            file.fsync();
             file.write(512, 512);
             file.write(8_192, 300_000);
-            file.force();
-            file.force();
+            file.fsync();
+            file.fsync();
         }
         assertEquals(List.of(1_000L, 4_000L, 4_000L), waitsUs);
     }

@@ -72,7 +72,7 @@ class ReadersProcessTest
         private volatile long received;
         private String stored;
         private Supplier<Position> position;
-        private long lastOfLife;
+        private long lastOfRun;
         private int thrown;
         private int caught;
         private int cuts;
@@ -86,9 +86,9 @@ class ReadersProcessTest
 
         String run() throws InterruptedException
         {
-            for (int life = 1; life <= RESTARTS + 1; life++)
+            for (int runId = 1; runId <= RESTARTS + 1; runId++)
             {
-                lastOfLife = CHANGES * life / (RESTARTS + 1);
+                lastOfRun = CHANGES * runId / (RESTARTS + 1);
                 // The driver runs only in polls, so without them no datagram leaves the reader or reaches it.
                 final ClientContext context = members.clientContext().useDriverInvoker(true);
                 if (Kind.LOG == kind)
@@ -96,7 +96,7 @@ class ReadersProcessTest
                     try (LogSubscriber subscriber = LogSubscriber.from(context, Position.parse(stored)))
                     {
                         position = subscriber::position;
-                        live(life, () -> subscriber.poll(this, 1_000_000));
+                        live(runId, () -> subscriber.poll(this, 1_000_000));
                     }
                     continue;
                 }
@@ -104,7 +104,7 @@ class ReadersProcessTest
                 {
                     position = Kind.TOPIC == kind ? client.subscribe(TOPIC, Position.parse(stored), this)::position :
                         new KvClient(client).watchPrefix("", Position.parse(stored), this)::position;
-                    live(life, () -> client.idleStrategy().idle(client.poll(null)));
+                    live(runId, () -> client.idleStrategy().idle(client.poll(null)));
                 }
             }
             assertEquals(CHANGES, received);
@@ -113,10 +113,10 @@ class ReadersProcessTest
                 kind, received, RESTARTS, thrown, cuts);
         }
 
-        private void live(final int life, final Runnable poll) throws InterruptedException
+        private void live(final int runId, final Runnable poll) throws InterruptedException
         {
-            long cutAt = 0 == life % 5 ? received + 1 : Long.MAX_VALUE;
-            while (received < lastOfLife && !Thread.currentThread().isInterrupted())
+            long cutAt = 0 == runId % 5 ? received + 1 : Long.MAX_VALUE;
+            while (received < lastOfRun && !Thread.currentThread().isInterrupted())
             {
                 try
                 {
@@ -158,7 +158,7 @@ class ReadersProcessTest
         /** A life may end in the middle of a transaction. A change counts as received though the listener throws. */
         private void onChange(final String value)
         {
-            if (received < lastOfLife)
+            if (received < lastOfRun)
             {
                 take(value);
                 throwNowAndThen();
@@ -187,7 +187,7 @@ class ReadersProcessTest
         @Override
         public void onCommand(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
         {
-            if (received < lastOfLife)
+            if (received < lastOfRun)
             {
                 throwNowAndThen();
                 KvCommand.read(buffer, offset, length).parts().forEach(part -> take(new String(part.value(), UTF_8)));

@@ -138,7 +138,7 @@ class ReleasedDataTest
     }
 
     /** What a member does at a start, and then with it; at last it is closed in order. */
-    private void start(final String name, final StateMachine machine, final Life life)
+    private void start(final String name, final StateMachine machine, final Life runId)
     {
         final Path data = directory.resolve(name);
         final IdentityFile.Identity owner = WalReader.inspect(data).identity();
@@ -177,7 +177,7 @@ class ReleasedDataTest
                 {
                     cycle(replica, log, snapshots);
                 }
-                life.live(replica, log, snapshots);
+                runId.live(replica, log, snapshots);
                 replica.stop();
             }
         }

@@ -1,0 +1,208 @@
+package io.ukehi.internal.security;
+
+import io.ukehi.internal.tcp.TcpPort;
+import io.ukehi.statemachine.ClientIdentity.Role;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * One agreement on keys: a connection of TLS 1.3 with certificates on both sides and the ALPN name {@code ukehi/1}.
+ * <pre>
+ *   asker                    member
+ *   offer         --&gt;        opens with its own key from now on
+ *                 &lt;--        role of the asker (1 byte: its ordinal + 1; 0 refuses and ends), offer
+ *   done (1 byte) --&gt;        seals with the asker's key from now on
+ *
+ *   offer: process (8 bytes) | key id (4) | key (32), big-endian
+ * </pre>
+ * Each side offers the key with which the other one seals. So a side never opens with a key that it has not just drawn.
+ */
+final class KeyExchange
+{
+    /** For the whole connection, however slowly its bytes come. */
+    static final long TIMEOUT_MS = TcpPort.TIMEOUT_MS;
+    static final String PROTOCOL = "ukehi/1";
+
+    private static final int REFUSED = 0;
+    private static final int DONE = 1;
+
+    /** The member knows this process's certificate, and does not admit it. */
+    private static final class Refusal extends GeneralSecurityException
+    {
+        private static final long serialVersionUID = 1L;
+
+        Refusal()
+        {
+            super("it grants this process's certificate no role: see the member's file " + Credentials.ROLES_FILE);
+        }
+    }
+
+    private final Keyring keyring;
+    private final SSLSocket socket;
+    private final DataInputStream in;
+    private final List<X509Certificate> chain;
+    private final int keyId;
+    private final byte[] secret = new byte[DatagramKey.SECRET_LENGTH];
+    private long otherProcess;
+    private DatagramKey.Sealing sealingKey;
+
+    private KeyExchange(final Keyring keyring, final Socket tls) throws IOException
+    {
+        this.keyring = keyring;
+        socket = (SSLSocket)tls;
+        final SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[]{"TLSv1.3"});
+        parameters.setApplicationProtocols(new String[]{PROTOCOL});
+        parameters.setNeedClientAuth(true);
+        socket.setSSLParameters(parameters);
+        socket.setTcpNoDelay(true);
+        socket.startHandshake();
+        if (!PROTOCOL.equals(socket.getApplicationProtocol()))
+        {
+            throw new ProtocolException("it does not speak " + PROTOCOL);
+        }
+        chain = Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
+        // No session is resumed, so none is kept.
+        socket.getSession().invalidate();
+        in = new DataInputStream(socket.getInputStream());
+        keyId = keyring.drawKeyId();
+        keyring.random.nextBytes(secret);
+    }
+
+    /** Asks a member on a connection, which the caller closes. */
+    static Partner ask(final Keyring keyring, final Socket connection) throws IOException, GeneralSecurityException
+    {
+        return new KeyExchange(keyring, keyring.credentials.sockets.createSocket(
+            connection, connection.getInetAddress().getHostAddress(), connection.getPort(), true)).ask();
+    }
+
+    /** Answers on a connection whose first bytes were read, and which the caller closes. */
+    static void answer(final Keyring keyring, final Socket connection, final byte[] firstBytes)
+        throws IOException, GeneralSecurityException
+    {
+        new KeyExchange(keyring, keyring.credentials.sockets.createSocket(
+            connection, new ByteArrayInputStream(firstBytes), true)).answer();
+    }
+
+    private Partner ask() throws IOException, GeneralSecurityException
+    {
+        if (Role.MEMBER != keyring.credentials.admit(chain, Instant.now()).role())
+        {
+            throw new GeneralSecurityException("its certificate does not have the role member");
+        }
+        sendOffer();
+        final int role = in.readUnsignedByte();
+        if (REFUSED == role || role > Role.values().length)
+        {
+            throw new Refusal();
+        }
+        readOffer();
+        final Partner partner = keyring.admit(chain, otherProcess, keyId, secret).partner();
+        keyring.sealWith(partner, sealingKey);
+        partner.grantedRole = Role.values()[role - 1];
+        socket.getOutputStream().write(DONE);
+        // To close with unread bytes would reset the connection, and the member might miss the last one.
+        in.read();
+        return partner;
+    }
+
+    private void answer() throws IOException, GeneralSecurityException
+    {
+        readOffer();
+        final Keyring.Admission admission;
+        try
+        {
+            admission = keyring.admit(chain, otherProcess, keyId, secret);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            socket.getOutputStream().write(REFUSED);
+            throw ex;
+        }
+        final Partner partner = admission.partner();
+        if (null == partner.sealingKey)
+        {
+            // Its first datagram may come before its last byte here.
+            keyring.sealWith(partner, sealingKey);
+        }
+        sendOffer((byte)(admission.role().ordinal() + 1));
+        if (DONE == in.read())
+        {
+            keyring.sealWith(partner, sealingKey);
+        }
+        socket.shutdownOutput();
+    }
+
+    private void sendOffer(final byte... head) throws IOException
+    {
+        socket.getOutputStream().write(ByteBuffer.allocate(head.length + Long.BYTES + Integer.BYTES + secret.length)
+            .put(head).putLong(keyring.process).putInt(keyId).put(secret).array());
+    }
+
+    private void readOffer() throws IOException, GeneralSecurityException
+    {
+        otherProcess = in.readLong();
+        final int otherKeyId = in.readInt();
+        final byte[] otherSecret = new byte[secret.length];
+        in.readFully(otherSecret);
+        if (otherKeyId >= 0)
+        {
+            throw new GeneralSecurityException("its key has an invalid id");
+        }
+        sealingKey = new DatagramKey.Sealing(otherKeyId, otherSecret);
+        sealingKey.chain = chain;
+    }
+
+    /** Whether the connection has only ended or timed out, as when a process stops. Neither side has refused. */
+    static boolean isBreak(final Exception failure)
+    {
+        final Throwable cause = rootOf(failure);
+        return cause instanceof EOFException || cause instanceof SocketException ||
+            cause instanceof SocketTimeoutException || cause instanceof ClosedChannelException ||
+            isBrokenPipe(cause);
+    }
+
+    /** A channel reports a failed write as a plain IOException, which only its origin tells from a bad certificate. */
+    private static boolean isBrokenPipe(final Throwable cause)
+    {
+        final StackTraceElement[] frames = cause.getStackTrace();
+        return IOException.class == cause.getClass() && frames.length > 0 && frames[0].isNativeMethod();
+    }
+
+    /** Whether the member has said that it does not take this process's certificate. */
+    static boolean isRefusal(final Exception failure)
+    {
+        // The JDK tells which alert it has received only in its text.
+        return failure instanceof Refusal ||
+            String.valueOf(failure.getMessage()).matches(".*Received fatal alert: .*(certificate|unknown_ca).*");
+    }
+
+    private static Throwable rootOf(final Throwable failure)
+    {
+        return null == failure.getCause() ? failure : rootOf(failure.getCause());
+    }
+
+    /** What has gone wrong, for people. */
+    static String reasonOf(final Exception failure)
+    {
+        final Throwable cause = rootOf(failure);
+        final String text = null == failure.getMessage() ? "it has closed the connection" : failure.getMessage();
+        return null == cause.getMessage() || text.contains(cause.getMessage()) ?
+            text : text + " (" + cause.getMessage() + ")";
+    }
+}

@@ -1,0 +1,206 @@
+package io.ukehi.internal.security;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import org.agrona.CloseHelper;
+
+/**
+ * The member behind one UDP address. This process asks for keys at the same address with TCP: at first, when the keys
+ * are old, when its own files have changed, and when the member is silent, since it may have restarted.
+ */
+public final class KeyLink
+{
+    private static final long SILENCE_NS = SECONDS.toNanos(2);
+    /** A connection that is refused costs little. */
+    private static final long CONNECT_PAUSE_NS = MILLISECONDS.toNanos(100);
+    private static final long HANDSHAKE_PAUSE_NS = SECONDS.toNanos(1);
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+    /** A start or restart is no reason for a warning. The alert for a member that is down waits as long. */
+    private static final long PATIENCE_NS = SECONDS.toNanos(60);
+
+    private final Keyring keyring;
+    private final boolean isPlainAllowed;
+    private final Map<InetSocketAddress, String> problems;
+    private volatile Partner partner;
+    private volatile long heardNs = System.nanoTime();
+    /** Hands the fields below from the driver's thread to the asking one, and back. */
+    volatile boolean isAsking;
+    volatile boolean isClosed;
+    private int agreedRound;
+    private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
+    private long failingSinceNs;
+    private boolean isFailing;
+    private boolean hasAsked;
+
+    /**
+     * @param isPlainAllowed whether to give up a silent member that gives no keys, since it may now be without any.
+     * @param problems       in which the keyring's threads keep why the member gives no keys.
+     */
+    public KeyLink(final Keyring keyring, final boolean isPlainAllowed, final Map<InetSocketAddress, String> problems)
+    {
+        this.keyring = keyring;
+        this.isPlainAllowed = isPlainAllowed;
+        this.problems = problems;
+    }
+
+    /** Null if no member has given keys, or it is a member no longer. */
+    public Partner partner()
+    {
+        final Partner known = partner;
+        return null != known && known.isMember() ? known : null;
+    }
+
+    /** Driver's thread: the partner has answered a datagram. */
+    public void onHeard(final long nowNs)
+    {
+        heardNs = nowNs;
+    }
+
+    /** Driver's thread, before each datagram: begins an agreement if one is due. */
+    public void onSend(final InetSocketAddress address, final long nowNs)
+    {
+        if (isAsking || nowNs - nextAskNs < 0)
+        {
+            return;
+        }
+        final Partner known = partner();
+        if (null == known || known.needsKeys(nowNs, keyring.renewalNs) || nowNs - heardNs > SILENCE_NS ||
+            agreedRound != keyring.round.get())
+        {
+            isAsking = true;
+            if (!hasAsked && !keyring.isMember())
+            {
+                keyring.rights.onFirstAttempt(this);
+            }
+            hasAsked = true;
+            try
+            {
+                keyring.workers.execute(() -> ask(address, nowNs));
+            }
+            catch (final RejectedExecutionException ignore)
+            {
+                // The keyring is closed.
+            }
+            catch (final OutOfMemoryError ex)
+            {
+                onNoThread(address, ex, nowNs);
+            }
+        }
+        else
+        {
+            // The member has only been silent for a while.
+            isFailing = false;
+        }
+    }
+
+    /** The machine gives no thread for the moment. The driver goes on with the keys that it has. */
+    private void onNoThread(final InetSocketAddress address, final OutOfMemoryError error, final long nowNs)
+    {
+        nextAskNs = nowNs + HANDSHAKE_PAUSE_NS;
+        isAsking = false;
+        final String problem = "cannot ask " + nameOf(address) + " for keys: " + error.getMessage();
+        problems.put(address, problem);
+        keyring.warn(problem);
+    }
+
+    private void ask(final InetSocketAddress address, final long askedNs)
+    {
+        final int round = keyring.round.get();
+        long pauseNs = CONNECT_PAUSE_NS;
+        Future<?> deadline = null;
+        try (Socket socket = new Socket(Proxy.NO_PROXY))
+        {
+            socket.connect(address, CONNECT_TIMEOUT_MS);
+            pauseNs = HANDSHAKE_PAUSE_NS;
+            socket.setSoTimeout((int)KeyExchange.TIMEOUT_MS);
+            deadline = keyring.timer.schedule(
+                () -> CloseHelper.quietClose(socket), KeyExchange.TIMEOUT_MS, MILLISECONDS);
+            partner = KeyExchange.ask(keyring, socket);
+            heardNs = System.nanoTime();
+            agreedRound = round;
+            isFailing = false;
+            pauseNs = CONNECT_PAUSE_NS;
+            problems.remove(address);
+            if (!keyring.isMember())
+            {
+                keyring.rights.onGranted(this, nameOf(address), partner.grantedRole);
+            }
+        }
+        catch (final IOException | GeneralSecurityException | RuntimeException ex)
+        {
+            onFailure(address, ex, HANDSHAKE_PAUSE_NS == pauseNs, askedNs);
+        }
+        finally
+        {
+            if (null != deadline)
+            {
+                deadline.cancel(false);
+            }
+            nextAskNs = System.nanoTime() + pauseNs;
+            isAsking = false;
+        }
+    }
+
+    private void onFailure(
+        final InetSocketAddress address, final Exception failure, final boolean isConnected, final long askedNs)
+    {
+        failingSinceNs = isFailing ? failingSinceNs : askedNs;
+        isFailing = true;
+        if (isPlainAllowed && System.nanoTime() - heardNs > SILENCE_NS)
+        {
+            partner = null;
+        }
+        // The alert of TLS does not say what is wrong with a certificate, and a reset may overtake it.
+        final String ownFault = isConnected ? keyring.credentials.ownFault() : null;
+        final String problem = "no keys from " + nameOf(address) + " (TCP): " + (null != ownFault ? ownFault :
+            KeyExchange.reasonOf(failure) +
+            (isConnected ? ". Its log may say more" : ". It may be down, or without security"));
+        problems.put(address, problem);
+        // A member that still answers with the earlier keys also goes by the earlier role.
+        if (askedNs - heardNs > SILENCE_NS || null == partner())
+        {
+            if (null != ownFault || KeyExchange.isRefusal(failure))
+            {
+                keyring.rights.onRefused(this, problem);
+            }
+            else
+            {
+                keyring.rights.onGone(this);
+                if (!keyring.isMember())
+                {
+                    // The member may come back with its old keys, and only an agreement brings its answer back.
+                    agreedRound = keyring.round.get() - 1;
+                }
+            }
+        }
+        final boolean isLasting =
+            isConnected && !KeyExchange.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS;
+        // A client does without a silent member, and so does a switch to or from security. But keys in use will end.
+        final boolean isInUse = null != partner() && askedNs - heardNs <= SILENCE_NS;
+        if (isLasting && (isInUse || keyring.isMember() && !isPlainAllowed))
+        {
+            keyring.warn(problem);
+        }
+    }
+
+    private static String nameOf(final InetSocketAddress address)
+    {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /** This process sends no more datagrams through the link's socket. */
+    public void close()
+    {
+        isClosed = true;
+        keyring.rights.onGone(this);
+    }
+}

@@ -1,0 +1,163 @@
+package io.ukehi.partition;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.agrona.Strings;
+
+/**
+ * A client for each group of a cluster whose members have several ({@code UkehiGroups}).
+ * <pre>{@code
+ * try (GroupClients clients = GroupClients.connect(id -> new ClientContext()
+ *     .embeddedDriver(true).endpoints("1=host1:9101,2=host2:9101,3=host3:9101")))
+ * {
+ *     KeyRouter<KvClient> stores = clients.router(KvClient::new);
+ *     stores.route("some key").put("some key", "value");
+ * }
+ * }</pre>
+ * Used by one thread, like each client. A program with several threads gives each its own instance, or each group a
+ * thread of its own.
+ */
+public final class GroupClients implements AutoCloseable
+{
+    private static final String NAME = "group-";
+
+    private final List<UkehiClient> clients = new ArrayList<>();
+    private final ConsistentHashRing ring;
+
+    private GroupClients(final int count)
+    {
+        ring = ring(count);
+    }
+
+    /**
+     * Connects to each group.
+     *
+     * @param contextOf makes the settings of a group's client from the group's id. This method sets the id and the
+     *                  number of {@link ClientContext#groups groups}, which the cluster tells. The settings need that
+     *                  number only for members of a version that does not tell it.
+     * @throws UkehiClientException if the settings name several groups, and the members have another number. Also as
+     *                              {@link UkehiClient#connect} throws it.
+     */
+    public static GroupClients connect(final IntFunction<ClientContext> contextOf)
+    {
+        final ClientContext first = contextOf.apply(0);
+        final String directory = Strings.isEmpty(first.aeronDirectoryName()) ? null : first.aeronDirectoryName();
+        // The only group may have any id.
+        final UkehiClient firstClient = UkehiClient.connect(1 == first.groups() ? first : first.groupId(0));
+        final int told = firstClient.groupCount(first.connectTimeoutNs());
+        final int count = 0 == told ? first.groups() : told;
+        final GroupClients all = new GroupClients(count);
+        all.clients.add(firstClient);
+        try
+        {
+            if (first.groups() > 1 && first.groups() != count)
+            {
+                throw new UkehiClientException("each member has " + count + (1 == count ? " group" : " groups") +
+                    " and not " + first.groups() + ": leave out " + ClientContext.GROUPS_PROP_NAME);
+            }
+            if (0 == told && 1 == count && 0 == first.groupId() && hasSeveralGroups(contextOf.apply(0)))
+            {
+                throw new UkehiClientException("the members have several groups, and one is of a version that does " +
+                    "not tell how many: set " + ClientContext.GROUPS_PROP_NAME);
+            }
+            for (int id = 1; id < count; id++)
+            {
+                final ClientContext context = contextOf.apply(id);
+                if (context.embeddedDriver() && null != directory && directory.equals(context.aeronDirectoryName()))
+                {
+                    // Two drivers cannot share a directory.
+                    context.aeronDirectoryName(directory.replaceFirst("/+$", "") + "-" + NAME + id);
+                }
+                all.clients.add(UkehiClient.connect(context.groups(count).groupId(id)));
+            }
+        }
+        catch (final Throwable thrown)
+        {
+            all.close();
+            throw thrown;
+        }
+        return all;
+    }
+
+    /**
+     * Whether a member answers for a second group within half a second. It works also with members of a version that
+     * does not tell its number of groups. Ask only if a member has just answered for group 0.
+     *
+     * @param context for a client of its own, which this method changes.
+     */
+    public static boolean hasSeveralGroups(final ClientContext context)
+    {
+        if (context.embeddedDriver() && !Strings.isEmpty(context.aeronDirectoryName()))
+        {
+            context.aeronDirectoryName(context.aeronDirectoryName().replaceFirst("/+$", "") + "-" + NAME + 1);
+        }
+        try (UkehiClient second = UkehiClient.openForQueries(context.groups(2).groupId(1)))
+        {
+            second.groupCount(TimeUnit.MILLISECONDS.toNanos(500));
+            return true;
+        }
+        catch (final UkehiClientException ignore)
+        {
+            // No answer, or the first client has the one port that the settings allow for answers.
+            return false;
+        }
+    }
+
+    /**
+     * The ring that places keys in groups. The name of group 2 on it is {@code group-2}, so the group of a key depends
+     * on nothing but the key and the number of groups.
+     */
+    public static ConsistentHashRing ring(final int count)
+    {
+        return new ConsistentHashRing(IntStream.range(0, count).mapToObj(id -> new RingNode(NAME + id)).toList());
+    }
+
+    /** The group of a node of {@link #ring}. */
+    public static int groupOf(final RingNode node)
+    {
+        return Integer.parseInt(node.name().substring(NAME.length()));
+    }
+
+    /** Number of groups. */
+    public int count()
+    {
+        return clients.size();
+    }
+
+    /** The client of a group. */
+    public UkehiClient client(final int groupId)
+    {
+        return clients.get(groupId);
+    }
+
+    /** Finds the client of a key. */
+    public KeyRouter<UkehiClient> router()
+    {
+        return router(client -> client);
+    }
+
+    /**
+     * Finds what a program uses for a key.
+     *
+     * @param targetOf makes it from a group's client, once for each.
+     */
+    public <T> KeyRouter<T> router(final Function<UkehiClient, T> targetOf)
+    {
+        return new KeyRouter<>(ring, node -> targetOf.apply(clients.get(groupOf(node))));
+    }
+
+    /** Closes all clients. */
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(clients);
+    }
+}

@@ -1,0 +1,119 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.raft.Configuration;
+import java.util.Arrays;
+import java.util.function.ToLongFunction;
+
+/**
+ * Decides what all members must do alike. The leader writes it into the {@link Configuration}, so that it is in force
+ * from the same entry on everywhere.
+ * <p>
+ * <b>The greatest state</b> of a group, in bytes: each member reports how much it has memory for, and the lowest value
+ * counts. There is no limit until all members have a version that knows it. A limit stays while any member has that
+ * much memory. A member that returns with less gets a warning, and the others continue. The limit rises when all
+ * members have more, and falls when no member has that much.
+ * <p>
+ * <b>The number of pending timers</b> and <b>the bytes of kept replies</b> have limits by the same rule.
+ * <p>
+ * <b>The version of the state machine's rules</b>: the highest one that all members know. It never falls, because the
+ * state may depend on it.
+ */
+final class ClusterLimits
+{
+    private final RaftConfig config;
+    private final Membership membership;
+    private final Peers peers;
+    private boolean isLengthNews = true;
+    /** Of the configuration for which the length was agreed. */
+    private long lengthIndex;
+    private int agreedCommandLength;
+
+    ClusterLimits(final RaftConfig config, final Membership membership, final Peers peers)
+    {
+        this.config = config;
+        this.membership = membership;
+        this.peers = peers;
+    }
+
+    /** A member has told another longest command. */
+    void onCommandLength()
+    {
+        isLengthNews = true;
+    }
+
+    /**
+     * Longest command that all members accept, as far as known, in bytes. A leader accepts no longer one, so that the
+     * limit does not depend on the leader, and every command fits into every log.
+     */
+    int maxCommandLength()
+    {
+        if (isLengthNews || lengthIndex != membership.index())
+        {
+            isLengthNews = false;
+            lengthIndex = membership.index();
+            agreedCommandLength = config.maxCommandLength;
+            for (final int id : membership.current().members())
+            {
+                final int length = peers.of(id).maxCommandLength;
+                agreedCommandLength = 0 == length ? agreedCommandLength : Math.min(agreedCommandLength, length);
+            }
+        }
+        return agreedCommandLength;
+    }
+
+    /** The configuration with the limits that the leader writes. */
+    Configuration withLimits(final Configuration current)
+    {
+        final Configuration limited = current.withStateLimit(
+            limit(current, current.stateLimit(), config.stateCapacity, peer -> peer.stateCapacity));
+        if (!Arrays.stream(current.members()).allMatch(this::knowsHeapLimits))
+        {
+            return limited;
+        }
+        return limited.withHeapLimits(
+            (int)limit(current, current.timerLimit(), config.timerCapacity, peer -> peer.timerCapacity),
+            limit(current, current.replyLimit(), config.replyCapacity, peer -> peer.replyCapacity));
+    }
+
+    /** A silent member may be of an older version, also in a new cluster. */
+    private boolean knowsHeapLimits(final int id)
+    {
+        final Peer peer = peers.of(id);
+        return id == config.nodeId || peer.isIntroduced && 0 != peer.timerCapacity && 0 != peer.replyCapacity;
+    }
+
+    private long limit(
+        final Configuration current, final long inForce, final long ownCapacity, final ToLongFunction<Peer> capacity)
+    {
+        long least = ownCapacity;
+        long most = ownCapacity;
+        for (final int id : current.members())
+        {
+            final Peer peer = peers.of(id);
+            if (id != config.nodeId && peer.isIntroduced)
+            {
+                least = Math.min(least, capacity.applyAsLong(peer));
+                most = Math.max(most, capacity.applyAsLong(peer));
+            }
+        }
+        return least > inForce || most < inForce ? least : inForce;
+    }
+
+    /**
+     * The version of the rules that the leader writes. It rises only while all members are there, so that an operator
+     * who has stopped a member can still start it with the earlier program.
+     */
+    int rulesVersion(final Configuration current, final long nowNs)
+    {
+        int least = config.rulesVersion;
+        for (final int id : current.members())
+        {
+            final Peer peer = peers.of(id);
+            if (id != config.nodeId)
+            {
+                least = peer.isIntroduced && peers.isPresent(peer, nowNs) ? Math.min(least, peer.rulesVersion) : 0;
+            }
+        }
+        return Math.max(least, current.rulesVersion());
+    }
+}

@@ -1,0 +1,93 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.raft.Configuration;
+
+/**
+ * Turns a voter that is silent for long into a learner until it is back, if this is configured. A group of five with
+ * two machines down then survives the loss of a third. It never goes below a number of voters, and always leaves a
+ * majority that answers. The configuration marks a demoted voter, so that any later leader makes it a voter again when
+ * it has caught up.
+ * <p>
+ * One at a time, as any change of the members, and none while another is under way.
+ */
+final class Demotion
+{
+    private final RaftState state;
+    private final Replicators replicators;
+    private final Reconfiguration plan;
+    private long nextNs;
+
+    Demotion(final RaftState state, final Replicators replicators, final Reconfiguration plan)
+    {
+        this.state = state;
+        this.replicators = replicators;
+        this.plan = plan;
+    }
+
+    /** A term of leadership begins. No member has been silent to this leader yet. */
+    void begin()
+    {
+        nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
+    }
+
+    void doTimers()
+    {
+        if (0 == state.config.demotionTimeoutNs || state.nowNs() - nextNs < 0)
+        {
+            return;
+        }
+        nextNs = state.nowNs() + state.config.electionTimeoutMaxNs;
+        final Configuration current = state.membership.current();
+        if (plan.isInFlight() || current.isJoint() || !state.isSettled())
+        {
+            return;
+        }
+        final Configuration target = target(current);
+        if (null != target)
+        {
+            plan.begin(target);
+        }
+    }
+
+    /** The next configuration; null if there is nothing to change. Members that have returned come first. */
+    private Configuration target(final Configuration current)
+    {
+        for (final int id : current.learners())
+        {
+            if (current.isDemoted(id) && isBack(id) && current.voters().length < Configuration.MAX_VOTERS)
+            {
+                return current.plusVoter(id, current.endpoint(id));
+            }
+        }
+        for (final int id : current.voters())
+        {
+            if (id != state.nodeId && silentNs(id) > state.config.demotionTimeoutNs && isBearable(current))
+            {
+                return current.demoted(id);
+            }
+        }
+        return null;
+    }
+
+    private long silentNs(final int id)
+    {
+        return replicators.of(id).silentNs();
+    }
+
+    private boolean isBack(final int id)
+    {
+        return replicators.of(id).isAnswering() && replicators.of(id).matchIndex() >= state.commitIndex();
+    }
+
+    /** Whether enough voters remain, and a majority of them answers. */
+    private boolean isBearable(final Configuration current)
+    {
+        int heard = 1;
+        for (final int id : current.voters())
+        {
+            heard += id != state.nodeId && silentNs(id) <= state.config.electionTimeoutMaxNs ? 1 : 0;
+        }
+        final int left = current.voters().length - 1;
+        return left >= state.config.minVoters && heard >= Quorum.size(left);
+    }
+}

@@ -1,0 +1,79 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Introduction;
+
+/** What is known of the node that uses a member id. */
+final class Peer
+{
+    final int id;
+    /** The accepted life, 0 if there is none yet, and its number. */
+    long runId;
+    long number;
+    /** Whether this directory knew that life before this node's start. */
+    boolean hasKeptRunning = true;
+    /** Highest committed entry that this life has acknowledged to this node as its leader. */
+    long acknowledgedIndex;
+    /** Whether this life began without entries that the one before had acknowledged. */
+    boolean isLogShort;
+    /** Whether and when this node has heard it since its own start. */
+    boolean isHeard;
+    long heardNs;
+    /** Introductions sent to this member id, and the highest count heard of the life that is known. */
+    long sentCount;
+    long heardCount;
+    /**
+     * Another life with the same id, 0 if there is none, and the number of introductions sent before it appeared.
+     */
+    long otherRunId;
+    long otherNumber;
+    /** Whether its directory has had the known life, or it is in doubt about that life's entries. */
+    boolean isOtherSettled;
+    long otherSentCount;
+    String otherAddress = "";
+    /** Whether each of the two has answered a message that was sent after the other one appeared. */
+    boolean isFirstAlive;
+    boolean isOtherAlive;
+    /** Whether both have answered, and so run at the same time. */
+    boolean isClaimed;
+    /** The content of its last introduction in the present life. */
+    boolean isIntroduced;
+    boolean isNew;
+    boolean isOlderVersion;
+    long logId;
+    /** Index of the configuration that was in force here at that time. */
+    long membersIndex;
+    long membersDigest;
+    long stateCapacity = Configuration.NO_STATE_LIMIT;
+    /** Both are 0 if its version knows no such limits, and cannot read a configuration that has them. */
+    int timerCapacity;
+    long replyCapacity;
+    int maxCommandLength;
+    int rulesVersion;
+    /** As a leader; less than any priority until it is known. */
+    int priority = -1;
+    boolean isDiskFull;
+    boolean isDiskSlow;
+    String address = "";
+    /** Identity of another cluster under this id, which was reported. */
+    long foreignIdentity;
+    /** Whether it was heard from another cluster, and has not introduced itself as a member of this one since. */
+    boolean isForeign;
+    boolean isClockOff;
+    long epochDifferenceNs;
+    boolean isTold;
+    long toldNs;
+    /** The life of this node that the peer knows, and that is settled; see {@link Introduction}. */
+    long settledRunId;
+
+    Peer(final int id)
+    {
+        this.id = id;
+    }
+
+    /** Whether a life is another one than the accepted one. An older version has none, and sends 0. */
+    boolean isOtherThanKnown(final long toldRunId)
+    {
+        return 0 != toldRunId && toldRunId != runId;
+    }
+}

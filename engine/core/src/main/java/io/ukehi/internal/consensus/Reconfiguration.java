@@ -1,0 +1,212 @@
+package io.ukehi.internal.consensus;
+
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.raft.Refusal;
+import java.util.Arrays;
+
+/**
+ * Changes a group from one configuration to another without waiting for a member that has no data yet. A new voter
+ * first gets the log as a learner (thesis 4.2.1). The joint change follows when all new voters have caught up. So a
+ * node that never answers blocks nothing; it stays a learner, and the change is given up.
+ * <p>
+ * New voters catch up in rounds. A round has all entries that were in the log at its beginning. When a new voter
+ * completes a round in less than the shortest election timeout, it is close enough to vote.
+ * <p>
+ * A plan ends with its leader. The same request to the next leader continues it.
+ */
+final class Reconfiguration
+{
+    private static final int MAX_ROUNDS = 32;
+    /**
+     * Of the longest election timeout: how long a newcomer may be silent. With what may come before and after (a leader
+     * that is killed, a change that its predecessor had begun) the change ends within twice that.
+     */
+    private static final int PATIENCE = 5;
+    /** Of that: how long one that answers may get no further. It may be making its state from a snapshot. */
+    private static final int STALL = 40;
+
+    private final RaftState state;
+    private final Replicators replicators;
+    private final ConfigurationChange changes;
+    private Configuration target;
+    private boolean isFinalStep;
+    private int[] newcomers = {};
+    private long[] roundEnd = {};
+    private long[] roundBeganNs = {};
+    private int[] rounds = {};
+    /** Accepted entries and bytes of snapshots of each new voter. Any change is progress. */
+    private long[] gotten = {};
+    private long[] progressNs = {};
+    /** Time until which a majority of the target may be in doubt. */
+    private long doubtUntilNs;
+
+    Reconfiguration(final RaftState state, final Replicators replicators, final ConfigurationChange changes)
+    {
+        this.state = state;
+        this.replicators = replicators;
+        this.changes = changes;
+    }
+
+    /** Leadership ends, perhaps because this very plan has removed the leader: one under way is one no more. */
+    void abandon()
+    {
+        if (null != target)
+        {
+            end(isFinished() ? ReconfigurationOutcome.DONE : ReconfigurationOutcome.LEADERSHIP_LOST);
+        }
+    }
+
+    private boolean isFinished()
+    {
+        return isFinalStep && !state.membership.current().isJoint() && state.isSettled();
+    }
+
+    boolean isInFlight()
+    {
+        return null != target;
+    }
+
+    /** Returns the index of the entry that begins the change, or why there is none. */
+    long begin(final Configuration wanted)
+    {
+        if (wanted.isJoint() || 0 == wanted.voters().length)
+        {
+            throw new IllegalArgumentException("a change leads to one set of voters: " + wanted);
+        }
+        if (null != target || state.membership.current().isJoint() || !state.isSettled())
+        {
+            return Refusal.CHANGE_IN_PROGRESS.code;
+        }
+        final Configuration current = state.membership.current();
+        final long index = changes.propose(current.withLearnersOf(wanted));
+        if (index >= 0)
+        {
+            target = wanted;
+            isFinalStep = false;
+            await(current);
+        }
+        return index;
+    }
+
+    private void await(final Configuration before)
+    {
+        int count = 0;
+        newcomers = new int[target.voters().length];
+        for (final int id : target.voters())
+        {
+            if (id != state.nodeId && !before.isVoter(id))
+            {
+                newcomers[count++] = id;
+            }
+        }
+        newcomers = Arrays.copyOf(newcomers, count);
+        roundEnd = new long[count];
+        roundBeganNs = new long[count];
+        rounds = new int[count];
+        gotten = new long[count];
+        progressNs = new long[count];
+        for (int i = 0; i < count; i++)
+        {
+            beginRound(i);
+            progressNs[i] = state.nowNs();
+        }
+        doubtUntilNs = state.nowNs() + PATIENCE * state.config.electionTimeoutMaxNs;
+    }
+
+    private void beginRound(final int i)
+    {
+        rounds[i]++;
+        roundEnd[i] = state.log.lastIndex();
+        roundBeganNs[i] = state.nowNs();
+    }
+
+    /** Work done. */
+    int doWork()
+    {
+        if (null == target || !state.isSettled())
+        {
+            return 0;
+        }
+        if (isFinalStep)
+        {
+            if (!isFinished())
+            {
+                return 0;
+            }
+            end(ReconfigurationOutcome.DONE);
+            return 1;
+        }
+        for (int i = 0; i < newcomers.length; i++)
+        {
+            if (0 != roundEnd[i] && !hasCaughtUp(i))
+            {
+                return 0;
+            }
+        }
+        if (null == target || !isElectable() || changes.propose(target) < 0)
+        {
+            return 0;
+        }
+        isFinalStep = true;
+        return 1;
+    }
+
+    /** Voters of before may be in doubt, too: if this leader were lost, they could not elect the next one. */
+    private boolean isElectable()
+    {
+        if (replicators.vouchingCount(target.voters()) >= Quorum.size(target.voters().length))
+        {
+            return true;
+        }
+        if (state.nowNs() - doubtUntilNs >= 0)
+        {
+            CoverageMark.QUORUM_IN_DOUBT.hit();
+            end(ReconfigurationOutcome.QUORUM_IN_DOUBT);
+        }
+        return false;
+    }
+
+    private boolean hasCaughtUp(final int i)
+    {
+        final Replicator replicator = replicators.of(newcomers[i]);
+        Invariant.check(null != replicator, "a newcomer is a peer", newcomers[i]);
+        final long match = replicator.matchIndex();
+        // A new member is in doubt, and acknowledges nothing before it has caught up.
+        final long got = match + replicator.probeIndex + replicator.snapshot.sentBytes;
+        if (got != gotten[i])
+        {
+            gotten[i] = got;
+            progressNs[i] = state.nowNs();
+        }
+        if (match >= roundEnd[i])
+        {
+            final long roundTripNs = state.roundTrips.ofNs(replicator.peerId);
+            if (state.nowNs() - roundBeganNs[i] <= state.config.electionTimeoutMinNs + 2 * roundTripNs)
+            {
+                roundEnd[i] = 0;
+                return true;
+            }
+            CoverageMark.ANOTHER_ROUND.hit();
+            beginRound(i);
+        }
+        final long patienceNs = PATIENCE * state.config.electionTimeoutMaxNs;
+        final long stalledNs = state.nowNs() - progressNs[i];
+        final long silentNs = Math.min(stalledNs, replicator.silentNs());
+        if (rounds[i] > MAX_ROUNDS || silentNs > patienceNs || stalledNs > STALL * patienceNs)
+        {
+            CoverageMark.NEWCOMER_GIVEN_UP.hit();
+            end(ReconfigurationOutcome.NEWCOMER_SILENT);
+        }
+        return false;
+    }
+
+    private void end(final ReconfigurationOutcome outcome)
+    {
+        final Configuration wanted = target;
+        target = null;
+        state.events.onReconfigured(wanted, outcome);
+    }
+}

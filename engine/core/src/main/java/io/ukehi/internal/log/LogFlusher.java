@@ -1,0 +1,176 @@
+package io.ukehi.internal.log;
+
+import io.ukehi.log.Durability;
+import io.ukehi.log.StorageException;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+
+/**
+ * The log's helper. It makes entries durable in groups ({@link Durability#BATCH}): each force covers everything that
+ * has accumulated during the one before. It also runs the {@link SegmentSupply} and the {@link LogScrub}.
+ * <p>
+ * It has no thread; a separate thread or the simulator calls {@link #doWork()}. The duty cycle waits for it only before
+ * a cut ({@link #pause()}). After a failure the flusher does nothing more, and the duty cycle stops the node with that
+ * error.
+ */
+public final class LogFlusher implements Agent
+{
+    private final FlushQueue queue;
+    private final SegmentWriter writer;
+    private final SegmentSupply supply;
+    private final LogScrub scrub;
+    private final LongSupplier commitIndex;
+    private final boolean isBatching;
+    private volatile Throwable failure;
+    private volatile boolean isRunning;
+    /** Odd while the duty cycle asks the flusher to rest. */
+    private volatile long restRequest;
+    private volatile long restGranted;
+    private volatile Runnable waker = () -> {};
+    /** Whether the last step has forced a batch. */
+    private boolean hasSynced;
+
+    LogFlusher(
+        final FlushQueue queue,
+        final SegmentWriter writer,
+        final SegmentSupply supply,
+        final LogScrub scrub,
+        final LongSupplier commitIndex,
+        final boolean isBatching)
+    {
+        this.queue = queue;
+        this.writer = writer;
+        this.supply = supply;
+        this.scrub = scrub;
+        this.commitIndex = commitIndex;
+        this.isBatching = isBatching;
+    }
+
+    @Override
+    public void onStart()
+    {
+        isRunning = true;
+    }
+
+    @Override
+    public int doWork()
+    {
+        hasSynced = false;
+        final long request = restRequest;
+        if (0 != (request & 1))
+        {
+            restGranted = request;
+            return 0;
+        }
+        if (null != failure)
+        {
+            return 0;
+        }
+        try
+        {
+            return (isBatching ? flush() : 0) + supply.doWork(writer.sequence) + scrub.doWork(supply.heldFrom);
+        }
+        catch (final Throwable thrown)
+        {
+            onFailure(thrown);
+            return 0;
+        }
+    }
+
+    /** Records a failure, also one of the duty cycle. From now on nothing is written. */
+    void onFailure(final Throwable thrown)
+    {
+        failure = thrown;
+    }
+
+    private int flush()
+    {
+        final long number = queue.submitted();
+        if (number == queue.completed())
+        {
+            return 0;
+        }
+        writer.writeTo(queue.position(number), queue.index(number), commitIndex.getAsLong());
+        queue.complete(number);
+        hasSynced = true;
+        return 1;
+    }
+
+    /**
+     * For a caller whose thread sleeps when there is nothing to do.
+     *
+     * @param newWaker called on the duty-cycle thread when there is urgent work; must be cheap if the thread does not
+     *                 sleep.
+     */
+    public void waker(final Runnable newWaker)
+    {
+        waker = newWaker;
+    }
+
+    /** Any thread. Whether there is urgent work. The thread checks this before it sleeps. */
+    public boolean isWaitedFor()
+    {
+        final long request = restRequest;
+        return 0 != (request & 1) ? restGranted != request : isBatching && queue.submitted() != queue.completed();
+    }
+
+    /**
+     * The flusher's thread: how long it should gather entries after its last step, if more have come meanwhile. The
+     * result becomes 0 when the duty cycle waits for the flusher.
+     */
+    public long pauseNs()
+    {
+        return hasSynced && 0 == (restRequest & 1) ? writer.pace.pauseNs() : 0;
+    }
+
+    /** Whether the flusher writes and forces appended entries. Otherwise the duty cycle does. */
+    public boolean isBatching()
+    {
+        return isBatching;
+    }
+
+    /** Duty-cycle thread: there is something to do. */
+    void wake()
+    {
+        waker.run();
+    }
+
+    /** Duty-cycle thread: returns when the flusher rests. It rests until {@link #resume()}. */
+    void pause()
+    {
+        restRequest++;
+        wake();
+        while (isRunning && restGranted != restRequest)
+        {
+            Thread.onSpinWait();
+        }
+    }
+
+    void resume()
+    {
+        restRequest++;
+        wake();
+    }
+
+    /** Throws if writing has failed, here or on the duty cycle. */
+    void checkFailure()
+    {
+        final Throwable thrown = failure;
+        if (null != thrown)
+        {
+            throw new StorageException("the log failed and is written no more: " + thrown.getMessage(), thrown);
+        }
+    }
+
+    @Override
+    public void onClose()
+    {
+        isRunning = false;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "log-flusher";
+    }
+}

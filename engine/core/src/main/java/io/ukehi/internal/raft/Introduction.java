@@ -1,0 +1,96 @@
+package io.ukehi.internal.raft;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A node's message about itself. It goes to each peer when that one can be reached, once a second, and in reply to an
+ * outdated introduction. Reused: a receiver reads it during the call.
+ * <p>
+ * A <b>life</b> is one run of a node on its data directory. It has a random number, and counts the runs. Peers remember
+ * the latest one, and so recognize an older copy of the directory.
+ */
+public final class Introduction
+{
+    /** Identity of the sender's cluster; 0 if it knows of none. */
+    public long identity;
+    /** The sender's present life, not 0; 0 if it is of a version that has none. */
+    public long runId;
+    /** Number of lives of the sender's directory. */
+    public long runNumber;
+    /** The latest life of the receiver that the sender knows; 0 for none. */
+    public long knownRunId;
+    /** The number of that life. */
+    public long knownRunNumber;
+    /**
+     * A life of the sender that the receiver may know. It was on the sender's directory, or the sender is in doubt
+     * about everything after it.
+     */
+    public long settledRunId;
+    /** Number of introductions that the sender has sent to the receiver in this life. */
+    public long count;
+    /** The highest count that the sender has received from the receiver's known life. */
+    public long heardCount;
+    /** Of the sender's log; drawn when its data directory was made. Not 0. */
+    public long logId;
+    /** The sender's wall clock, nanoseconds since the epoch. */
+    public long epochNs;
+    /** The sender's monotonic clock. */
+    public long sentNs;
+    /** The last {@link #sentNs} of the receiver, plus the time since the sender got it; 0 if there is none. */
+    public long echoNs;
+    /** The time that the sender would write into an entry; 0 if it knows none. */
+    public long clusterTimeNs;
+    /** Term of the leader whose time the sender uses. */
+    public long clusterTimeTerm;
+    /** Digest of the member ids in the sender's settings; 0 if its log names the members. */
+    public long membersDigest;
+    /** Bytes of state for which the sender has memory. */
+    public long stateCapacity = Configuration.NO_STATE_LIMIT;
+    /** Pending timers for which the sender has memory; 0 if it is of a version that does not say. */
+    public int timerCapacity;
+    /** Bytes of kept replies for which the sender has memory; 0 if it is of a version that does not say. */
+    public long replyCapacity;
+    /** Longest command that the sender accepts, in bytes; 0 if it does not say. */
+    public int maxCommandLength;
+    /** Highest version of its rules that the sender's state machine knows. */
+    public int rulesVersion;
+    /** Of the sender as a leader, 0 or more. */
+    public int priority;
+    /** The sender's port for clients; 0 if it does not say. */
+    public int clientPort;
+    /** Whether the sender's data directory is new and its log empty. */
+    public boolean isNew;
+    /** Whether the sender's disk has no room for more entries. */
+    public boolean isDiskFull;
+    /** Whether the sender's disk has been slow for so long that it should not lead. */
+    public boolean isDiskSlow;
+    /** The sender's term, and the last entry of its log. All are 0 if it is of a version that does not say. */
+    public long term;
+    public long lastIndex;
+    public long lastTerm;
+    /** Whether the sender may have lost entries. */
+    public boolean isDoubtful;
+    /** Whether {@link #knownRunId} began without committed entries that the life before had acknowledged. */
+    public boolean isLogShort;
+    /** Whether two nodes use the receiver's member id. Then the address is that of the other one. */
+    public boolean isClaimed;
+    /** The sender's address: {@code HOST:PORT} in ASCII, not checked. */
+    public final UnsafeBuffer address = new UnsafeBuffer(0, 0);
+
+    /** Whether {@link #address} is this text. */
+    public boolean isAt(final String text)
+    {
+        boolean isSame = text.length() == address.capacity();
+        for (int i = 0; isSame && i < text.length(); i++)
+        {
+            isSame = text.charAt(i) == address.getByte(i);
+        }
+        return isSame;
+    }
+
+    /** {@link #address} as text. */
+    public String addressText()
+    {
+        return address.getStringWithoutLengthAscii(0, address.capacity());
+    }
+}

@@ -1,0 +1,641 @@
+package io.ukehi.internal.replica;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.fencing.FencingTokenState;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.ClusterListener;
+import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.HardStateStore;
+import io.ukehi.internal.raft.PeerSender;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.snapshot.SnapshotHold;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.AppliedListener;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.Sessions;
+import io.ukehi.internal.statemachine.UnappliedCommands;
+import io.ukehi.internal.timing.Stage;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+
+/**
+ * One member of a group without threads, clocks and network: the consensus rules, the log, and the state machine. A
+ * node runs one with real parts; the simulator runs many with simulated ones.
+ * <p>
+ * A replica first <b>replays</b> its log: it applies the entries that are known to be committed before it takes part.
+ * Until then it ignores messages of peers and rejects commands with {@link Refusal#RECOVERING}. It applies later
+ * entries when a leader reports that they are committed.
+ * <p>
+ * A cycle is {@link #onCycle}, then messages and commands in any order, then {@link #doWork()}. One thread.
+ */
+public final class Replica
+{
+    private static final int SESSION_ID_OFFSET = CommandEntryDecoder.sessionIdEncodingOffset();
+    private static final int CORRELATION_ID_OFFSET = CommandEntryDecoder.correlationIdEncodingOffset();
+
+    private final RaftLog log;
+    private final int memberId;
+    private final Raft raft;
+    private final CommandApplier applier;
+    private final PendingProposals pending;
+    private final SessionGate gate;
+    private final PendingReads reads;
+    private final TimerTrigger timers;
+    private final ReplicaListener listener;
+    private final PendingProposals.Sink superseded;
+    private final PendingProposals.Sink abandoned;
+    private final int applyLimit;
+    private final long replayTo;
+    /** Null if this replica has none. */
+    ReplicaSnapshots snapshots;
+    private long nowNs;
+    private boolean isRecovering = true;
+    private boolean isStarted;
+
+    /**
+     * @param config       of the rules. The log is replayed up to its initial commit index.
+     * @param log          recovered.
+     * @param hardState    recovered.
+     * @param doubts       record of entries that the log may lack.
+     * @param sender       to the peers.
+     * @param stateMachine empty.
+     * @param limits       of queues and cycles.
+     * @param listener     called for every event.
+     */
+    public Replica(
+        final RaftConfig config,
+        final RaftLog log,
+        final HardStateStore hardState,
+        final DoubtStore doubts,
+        final PeerSender sender,
+        final StateMachine stateMachine,
+        final ReplicaLimits limits,
+        final ReplicaListener listener)
+    {
+        this.log = log;
+        this.listener = listener;
+        this.superseded = listener::onSuperseded;
+        this.abandoned = listener::onAbandoned;
+        this.applyLimit = limits.applyLimit();
+        this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
+        this.applier = new CommandApplier(log, stateMachine, new AppliedEvents(), limits.maxReplyLength());
+        this.replayTo = config.initialCommitIndex;
+        this.memberId = config.nodeId;
+        config.stateCapacity = stateMachine.stateCapacity();
+        config.timerCapacity = limits.timerLimit();
+        config.replyCapacity = limits.sessions().keptRepliesBytes();
+        config.rulesVersion = applier.appliedLimits().knownRulesVersion();
+        this.raft = new Raft(
+            config, log, hardState, doubts,
+            new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
+        this.gate = new SessionGate(raft, applier, pending, listener, limits.sessions(), this::isRecovering);
+        this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
+        this.timers = new TimerTrigger(raft, applier, applyLimit);
+    }
+
+    /**
+     * Adds snapshots. The replica loads the newest one and takes others. Call this before {@link #start()}. The log
+     * must continue the newest snapshot ({@link SnapshotStart#reconcile}), and the initial commit index of the rules
+     * must not be lower than that of the snapshot.
+     *
+     * @param store  whose helper runs on another thread.
+     * @param policy when to take one, and how much log to keep.
+     * @return this.
+     */
+    public Replica snapshots(final SnapshotStore store, final SnapshotPolicy policy)
+    {
+        Invariant.check(!isStarted, "snapshots are known before a replica starts");
+        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier);
+        raft.snapshots(snapshots.exchange, snapshots.exchange);
+        return this;
+    }
+
+    /** Passes the directory's record of its cluster to the rules; see {@link Raft#cluster}. Before {@link #start()}. */
+    public Replica cluster(final ClusterMemory memory, final ClusterListener operator)
+    {
+        Invariant.check(!isStarted, "a replica knows its cluster before it starts");
+        raft.cluster(memory, operator);
+        return this;
+    }
+
+    /** Starts the state machine. Once, before anything else. */
+    public void start()
+    {
+        Invariant.check(!isStarted, "a replica is started once");
+        isStarted = true;
+        final SnapshotManifest newest = null == snapshots ? null : snapshots.store.newest();
+        Invariant.check(null != newest || log.firstIndex() <= 1,
+            "the log goes on where the state ends", 0, log.firstIndex());
+        applier.start();
+        if (null != newest)
+        {
+            snapshots.beginLoad(newest);
+        }
+    }
+
+    /** Begins a cycle: monotonic time, and wall time since the epoch, both in nanoseconds. */
+    public void onCycle(final long newNowNs, final long epochNs)
+    {
+        nowNs = newNowNs;
+        if (isRecovering && !isLoading() && applier.appliedIndex() >= replayTo)
+        {
+            isRecovering = false;
+            listener.onRecovered();
+        }
+        if (!isRecovering)
+        {
+            raft.onCycle(nowNs, epochNs);
+            reads.onCycle();
+        }
+    }
+
+    /**
+     * Accepts a command if this replica leads.
+     *
+     * @param payload of the entry: session id, correlation id and the user's bytes.
+     * @param offset  of the payload in bytes.
+     * @param length  of the payload in bytes, 16 or more, at most the longest payload of the log.
+     * @return the entry's index; {@link Refusal#RECOVERING}, {@link Refusal#NOT_LEADER}, {@link Refusal#BACK_PRESSURED}
+     *         or {@link Refusal#STORAGE_FULL}. The listener is called for the command only if an index is returned.
+     */
+    public long propose(final DirectBuffer payload, final int offset, final int length)
+    {
+        Invariant.check(length >= CommandEntryDecoder.BLOCK_LENGTH, "a command names its sender", length);
+        if (isRecovering)
+        {
+            return Refusal.RECOVERING.code;
+        }
+        if (!pending.hasRoom(length))
+        {
+            return Role.LEADER == raft.role() ? Refusal.BACK_PRESSURED.code : Refusal.NOT_LEADER.code;
+        }
+        final long index = raft.propose(EntryType.COMMAND, payload, offset, length);
+        if (index > 0)
+        {
+            pending.add(
+                index,
+                raft.term(),
+                payload.getLong(offset + SESSION_ID_OFFSET, LITTLE_ENDIAN),
+                payload.getLong(offset + CORRELATION_ID_OFFSET, LITTLE_ENDIAN),
+                length);
+        }
+        return index;
+    }
+
+    /** Takes clients' requests about their sessions. */
+    public SessionGate gate()
+    {
+        return gate;
+    }
+
+    /**
+     * Asks the state machine, without an entry in the log. A query changes nothing, so a rejected one may be repeated,
+     * here or on another member. The answer comes in a later cycle, by {@link ReplicaListener#onQuery}.
+     *
+     * @param clientId      of the sender; returned with the answer.
+     * @param correlationId number of the query at the sender; returned with the answer.
+     * @param consistency   which commits the answer must include.
+     * @param maxLagNs      for {@link Consistency#STALE}: the answer includes everything that was committed longer ago
+     *                      than this; {@link Long#MAX_VALUE} for a state of any age.
+     * @param buffer        with the query, which is copied.
+     * @param offset        of the query in bytes.
+     * @param length        of the query in bytes.
+     * @return {@link QueryCode#ANSWERED} if the query was accepted, or the reason for its refusal.
+     */
+    public QueryCode query(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final long maxLagNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (isRecovering || isLoading())
+        {
+            return QueryCode.REJECTED_RECOVERING;
+        }
+        final boolean isForLeader = Consistency.LINEARIZABLE == consistency || Consistency.LEASE == consistency;
+        if (isForLeader && Role.LEADER != raft.role())
+        {
+            return QueryCode.REJECTED_NOT_LEADER;
+        }
+        return reads.ask(clientId, correlationId, consistency, maxLagNs, buffer, offset, length);
+    }
+
+    /**
+     * Answers a query from {@link ReplicaListener#onQueryHeld}. The state was new enough for it then, and never goes
+     * back.
+     */
+    public void answer(
+        final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+    {
+        if (isLoading())
+        {
+            listener.onQuery(clientId, correlationId, QueryCode.REJECTED_RECOVERING, 0, query, 0, 0);
+        }
+        else
+        {
+            reads.answer(clientId, correlationId, consistency, query, 0, query.capacity());
+        }
+    }
+
+    /**
+     * The rest of a cycle: runs timers, sends appended entries, hands them to the flusher, finds out what has become
+     * durable and committed, and applies it.
+     *
+     * @return work done, 0 if there was nothing.
+     */
+    public int doWork()
+    {
+        if (isLoading())
+        {
+            final int loaded = snapshots.doLoad(raft, nowNs);
+            return isRecovering ? loaded : loaded + doRaft() + reads.doWithoutState(nowNs);
+        }
+        if (isRecovering)
+        {
+            return replay();
+        }
+        int workCount = doRaft();
+        if (isLoading())
+        {
+            // A snapshot was installed. The outcome of commands in it stays unknown here.
+            pending.abandonTo(snapshots.loadingIndex(), abandoned);
+            return workCount;
+        }
+        workCount += apply() + reads.doWork() + timers.doWork(nowNs);
+        workCount += reads.doTimeouts(nowNs);
+        return null == snapshots ? workCount : workCount + snapshots.doWork(raft, nowNs);
+    }
+
+    /** As {@link StateMachine#doBackgroundWork}. */
+    public int doBackgroundWork()
+    {
+        return isLoading() ? StateMachine.NO_BACKGROUND_WORK : applier.doBackgroundWork(nowNs);
+    }
+
+    /**
+     * Monotonic time of the next deadline, in nanoseconds. It is the time of the present cycle while any work needs
+     * further cycles.
+     */
+    public long quietUntilNs()
+    {
+        if (!isQuiet())
+        {
+            return nowNs;
+        }
+        final long untilNs = raft.timerDueNs() - nowNs;
+        return nowNs + Math.min(untilNs, timers.untilNs(nowNs));
+    }
+
+    /** Whether all that was begun is done. */
+    public boolean isQuiet()
+    {
+        return !isRecovering && !isLoading() && log.lastIndex() == log.durableIndex() &&
+            log.lastIndex() == raft.commitIndex() && applier.appliedIndex() == raft.commitIndex() &&
+            (null == snapshots || !snapshots.isInFlight());
+    }
+
+    private int replay()
+    {
+        final int applied = applier.apply(replayTo, applyLimit);
+        if (applier.isWaitingForRepair())
+        {
+            // The entry was sound during recovery, and no peer can repair it yet. The next start acts by the corruption
+            // policy.
+            throw new IllegalStateException("entry " + log.damagedIndex() + " of the log is damaged");
+        }
+        return applied;
+    }
+
+    private int doRaft()
+    {
+        int workCount = raft.doTimers();
+        workCount += raft.doReplication();
+        workCount += log.flush();
+        final long committedTo = raft.commitIndex();
+        workCount += raft.doProgress();
+        if (Stage.isOn() && Role.LEADER == raft.role())
+        {
+            Stage.COMMIT.mark(committedTo + 1, raft.commitIndex());
+        }
+        return workCount;
+    }
+
+    private int apply()
+    {
+        final long commitIndex = raft.commitIndex();
+        final int applied = applier.apply(
+            null == snapshots ? commitIndex : snapshots.applyTo(commitIndex), applyLimit);
+        if (applier.isWaitingForRepair())
+        {
+            raft.onDamagedRead();
+        }
+        if (applied > 0)
+        {
+            pending.onAppliedTo(applier.appliedIndex(), applier.appliedTerm(), superseded);
+        }
+        return applied;
+    }
+
+    /** Whether the replica is loading a snapshot. */
+    private boolean isLoading()
+    {
+        return null != snapshots && snapshots.isLoading();
+    }
+
+    /** Takes a snapshot soon, regardless of the policy. False if this replica or its state machine has none. */
+    public boolean takeSnapshot()
+    {
+        return null != snapshots && snapshots.request();
+    }
+
+    /** Keeps the newest snapshot until the caller closes it; null if there is none. */
+    public SnapshotHold holdSnapshot()
+    {
+        return null == snapshots ? null : snapshots.store.hold();
+    }
+
+    /** Reads the state of the newest snapshot; null if there is none, or no reader is free. The caller closes it. */
+    StateRecords readSnapshot()
+    {
+        return null == snapshots ? null : snapshots.read();
+    }
+
+    /** Progress of the snapshot being received, in percent; -1 if none is being received. */
+    public int snapshotReceivedPercent()
+    {
+        return null == snapshots ? -1 : snapshots.exchange.receivedPercent();
+    }
+
+    /** Bytes written of the snapshot being taken; -1 if none is. */
+    public long snapshotTakenBytes()
+    {
+        return null == snapshots ? -1 : snapshots.takenBytes();
+    }
+
+    /** Progress of the snapshot being loaded, in percent; -1 if none is being loaded. */
+    public int snapshotLoadedPercent()
+    {
+        return null == snapshots ? -1 : snapshots.loadedPercent();
+    }
+
+    /** Last index that is replayed before this replica takes part. */
+    public long replayToIndex()
+    {
+        return replayTo;
+    }
+
+    /** Index of the newest durable snapshot, 0 if there is none. */
+    public long snapshotIndex()
+    {
+        return null == snapshots ? 0 : snapshots.newestIndex();
+    }
+
+    /** Stops the state machine, and abandons open commands. Idempotent. */
+    public void stop()
+    {
+        if (isStarted)
+        {
+            isStarted = false;
+            try
+            {
+                pending.abandon(abandoned);
+            }
+            finally
+            {
+                if (null != snapshots)
+                {
+                    snapshots.stop();
+                }
+                applier.stop();
+            }
+        }
+    }
+
+    /** Whether the log is being replayed. */
+    public boolean isRecovering()
+    {
+        return isRecovering;
+    }
+
+    /** The consensus rules. Callers may only read them or ask them to hand over leadership. */
+    public Raft raft()
+    {
+        return raft;
+    }
+
+    /** The log, for reading. */
+    public RaftLog log()
+    {
+        return log;
+    }
+
+    /** Highest index that the state contains. */
+    public long appliedIndex()
+    {
+        return applier.appliedIndex();
+    }
+
+    /** Digest of the state at {@link #appliedIndex()}. */
+    public long stateDigest()
+    {
+        return applier.stateDigest();
+    }
+
+    /** Digest of sessions, messages and timers, also if the state machine has none. */
+    public long engineDigest()
+    {
+        return applier.engineDigest();
+    }
+
+    /** Bytes of the state at {@link #appliedIndex()}; -1 if the state machine does not count them. */
+    public long stateSize()
+    {
+        return applier.stateSize();
+    }
+
+    /** Limit of {@link #stateSize()} on which the members have agreed; -1 if there is none. */
+    public long stateLimit()
+    {
+        final long limit = raft.configuration().stateLimit();
+        return Configuration.NO_STATE_LIMIT == limit ? -1 : limit;
+    }
+
+    /** The clients' sessions at {@link #appliedIndex()}. */
+    public Sessions sessions()
+    {
+        return applier.sessions();
+    }
+
+    /** Commands of the log that were committed and not applied. */
+    public UnappliedCommands unapplied()
+    {
+        return applier.unapplied();
+    }
+
+    /** The state machine's newest messages to clients at {@link #appliedIndex()}. */
+    public Pushes pushes()
+    {
+        return applier.pushes();
+    }
+
+    /** Number of pending timers at {@link #appliedIndex()}. */
+    public long timerCount()
+    {
+        return applier.timers().count();
+    }
+
+    /** Limit of {@link #timerCount()} at {@link #appliedIndex()}. */
+    public int timerLimit()
+    {
+        return applier.timers().limit();
+    }
+
+    /** Number of commands without an outcome. */
+    public int pendingCount()
+    {
+        return pending.size();
+    }
+
+    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was drawn. */
+    long confirmedTicket()
+    {
+        return reads.confirmedTicket;
+    }
+
+    /** Ends this node's proposals when entries are applied, and tells the listener, except during the replay. */
+    private final class AppliedEvents implements AppliedListener
+    {
+        @Override
+        public void onApplied(final EntryHeader header, final DirectBuffer reply, final int offset, final int length)
+        {
+            raft.listening().onCommand();
+            final boolean isProposedHere = pending.onApplied(header.index(), header.term(), superseded);
+            if (!isRecovering)
+            {
+                listener.onCommitted(header, reply, offset, length, isProposedHere);
+            }
+        }
+
+        /**
+         * The last applied entry decides about a command. If it was proposed here, it is not superseded. Returns
+         * whether the listener is called.
+         */
+        private boolean isToTell()
+        {
+            pending.onApplied(applier.appliedIndex(), applier.appliedTerm(), superseded);
+            return !isRecovering;
+        }
+
+        @Override
+        public void onMalformed(final long index, final long term, final int payloadLength)
+        {
+            listener.onMalformed(index, term, payloadLength);
+        }
+
+        @Override
+        public void onTimers()
+        {
+            raft.listening().onCommand();
+        }
+
+        @Override
+        public void onSessionOpened(final long clientId, final SessionState session)
+        {
+            gate.onOpenApplied(applier.appliedTerm());
+            if (!isRecovering)
+            {
+                listener.onSessionOpened(clientId, session);
+            }
+        }
+
+        @Override
+        public void onSessionClosed(final SessionState session, final boolean isExpired)
+        {
+            if (!isRecovering)
+            {
+                listener.onSessionClosed(session, isExpired);
+            }
+        }
+
+        @Override
+        public void onShutOut(final SessionState session)
+        {
+            if (!isRecovering)
+            {
+                listener.onShutOut(session);
+            }
+        }
+
+        @Override
+        public void onRepeated(final SessionState session, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onRepeated(session, sequence);
+            }
+        }
+
+        @Override
+        public void onNotTaken(final SessionState session, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onNotTaken(session, sequence);
+            }
+        }
+
+        @Override
+        public void onUnknownSession(final long sessionId, final long sequence)
+        {
+            if (isToTell())
+            {
+                listener.onUnknownSession(sessionId, sequence);
+            }
+        }
+    }
+
+    private final class Observer implements RaftListener
+    {
+        @Override
+        public void onRoleChange(final Role role, final long term, final int leaderId)
+        {
+            if (Role.LEADER != role)
+            {
+                pending.putAside();
+            }
+            applier.onRoleChange(role, term);
+            listener.onRoleChange(role, term, leaderId);
+        }
+
+        @Override
+        public void onReadIndex(final long ticket, final long index, final long sinceNs)
+        {
+            reads.onVerdict(ticket, index, sinceNs);
+        }
+
+        @Override
+        public void onReadIndexLost(final long ticket)
+        {
+            reads.onVerdict(ticket, PendingReads.LOST, 0);
+        }
+    }
+}

@@ -1,0 +1,451 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.RateLimit;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.snapshot.SnapshotInput;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotOutput;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.SnapshotTask;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Manages a replica's snapshots. It decides when to take one, writes the frozen state slice by slice while the replica
+ * continues, gives up the log below a durable one, and loads one at the start.
+ * <p>
+ * Two rules keep it safe. It gives up the log only below a durable snapshot. It restores a state only together with
+ * index, term, token and time from the same manifest.
+ * <p>
+ * Duty-cycle thread. A cycle without a snapshot costs a few comparisons and allocates nothing.
+ */
+final class ReplicaSnapshots
+{
+    /** If clients would have to wait for a snapshot, a leader skips this many before it hands over leadership. */
+    private static final int SPARED = 8;
+
+    /** A snapshot up to this length is only copied to memory while clients wait, which is quicker than an election. */
+    private static final int SHORT_LENGTH = 4 * 1024 * 1024;
+
+    /** Shortest slice. For less it would not be worth to continue the task in this cycle. */
+    private static final int MIN_SLICE_LENGTH = 4 * 1024;
+
+    /** Slices that may follow one another without a pause. */
+    private static final int BURST_SLICES = 4;
+
+    /** A longer copy of the sessions is not kept for the next snapshot. */
+    private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
+    private static final byte[] NO_BYTES = new byte[0];
+
+    final SnapshotStore store;
+    private final SnapshotPolicy policy;
+    private final RaftLog log;
+    private final CommandApplier applier;
+    private final SnapshotSchedule schedule;
+    private final SkippedSnapshots skipped;
+    private final RateLimit rate;
+    private boolean isOffered = true;
+    private boolean isAsked;
+    /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
+    private boolean hasHandedOver;
+    /** A leader without peers skips no snapshot. */
+    private boolean hasPeers;
+
+    // The snapshot that is being taken.
+    private SnapshotOutput output;
+    private RecordWriter writer;
+    private FrozenState frozen;
+    private SnapshotManifest manifest;
+    private final UnsafeBuffer sessions = new UnsafeBuffer(NO_BYTES);
+    private long turnNs;
+    /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
+    private boolean isUrgent;
+    /** Bytes up to the end of the state machine's records, rounded up to a slice; 0 before the first snapshot. */
+    private long taskLength;
+
+    /** Sends and receives snapshots for the rules. */
+    final SnapshotExchange exchange;
+
+    /** Null unless the state is being replaced. */
+    private StateLoad load;
+
+    ReplicaSnapshots(
+        final SnapshotStore store,
+        final SnapshotPolicy policy,
+        final int memberId,
+        final RaftLog log,
+        final CommandApplier applier)
+    {
+        this.store = store;
+        this.policy = policy;
+        this.log = log;
+        this.applier = applier;
+        this.schedule = new SnapshotSchedule(
+            policy, memberId, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
+        this.skipped = new SkippedSnapshots(policy);
+        this.rate = new RateLimit(policy.bytesPerSecond(), BURST_SLICES * (long)policy.sliceLength());
+        this.exchange = new SnapshotExchange(store, log, this);
+    }
+
+    /** Gives up the snapshot that is being taken, as for a newer one from the leader. Returns whether there was one. */
+    boolean giveWay()
+    {
+        if (null != frozen)
+        {
+            output.abandon();
+            endTask();
+        }
+        return null != output;
+    }
+
+    /** A received snapshot is durable, and the log continues it. Loads the state from it if necessary. */
+    void onInstalled(final SnapshotManifest manifest)
+    {
+        if (log.firstIndex() > applier.appliedIndex() + 1)
+        {
+            giveWay();
+            beginLoad(manifest);
+        }
+    }
+
+    /** Begins to replace the state by that of a snapshot. */
+    void beginLoad(final SnapshotManifest manifest)
+    {
+        final SnapshotInput input = store.read(manifest, 0);
+        Invariant.check(null != input, "there is room for a reader", manifest.index());
+        load = new StateLoad(applier, input);
+        taskLength = 0;
+    }
+
+    /** Whether the state is being replaced. Nothing may be applied meanwhile. */
+    boolean isLoading()
+    {
+        return null != load;
+    }
+
+    /** Index of the snapshot that is being loaded. */
+    long loadingIndex()
+    {
+        return load.manifest().index();
+    }
+
+    /** Loads a slice. Returns work done. */
+    int doLoad(final Raft raft, final long nowNs)
+    {
+        collect(raft);
+        final int chunks = load.doWork();
+        if (!load.isEnded())
+        {
+            return chunks;
+        }
+        final SnapshotManifest loaded = load.complete();
+        schedule.onBegun(applier.appliedBytes(), nowNs);
+        raft.digests().onLoaded(loaded.index(), digestOf(loaded));
+        applier.unapplied().decode(store.note(loaded), loaded.index());
+        load.close();
+        load = null;
+        return 1;
+    }
+
+    /** Last index that may be applied in this cycle, so that a snapshot is taken at the right index. */
+    long applyTo(final long commitIndex)
+    {
+        if (null != frozen && frozen.isTaskOpen() && !applier.isAppliedDuringSnapshot())
+        {
+            return applier.appliedIndex();
+        }
+        final long entries = policy.entries();
+        return 0 == entries ? commitIndex : Math.min(commitIndex, (applier.appliedIndex() / entries + 1) * entries);
+    }
+
+    /**
+     * Takes a snapshot as soon as possible, regardless of the policy. False if the state machine is known to have none.
+     */
+    boolean request()
+    {
+        // A new request gets its own attempt to hand over.
+        hasHandedOver &= schedule.isRequested;
+        schedule.isRequested = true;
+        return isOffered;
+    }
+
+    /** Reads the newest snapshot for a subscriber; null if there is none, or no reader is free. */
+    StateRecords read()
+    {
+        final SnapshotInput input = null == store.newest() ? null : store.read(store.newest(), 0);
+        return null == input ? null : new StateRecords(input);
+    }
+
+    /** Does the work of a cycle, after committed entries were applied. Returns work done. */
+    int doWork(final Raft raft, final long nowNs)
+    {
+        exchange.onApplied(applier.appliedIndex());
+        if (collect(raft))
+        {
+            return 1;
+        }
+        if (null != frozen)
+        {
+            return write(nowNs);
+        }
+        return null == output && isDue(raft, nowNs) ? begin(raft, nowNs) : 0;
+    }
+
+    /** Handles a snapshot whose writing has ended. Returns whether there was one. */
+    private boolean collect(final Raft raft)
+    {
+        final SnapshotOutput ended = store.doWork();
+        if (null == ended)
+        {
+            return false;
+        }
+        if (ended == output)
+        {
+            onEnded(raft);
+        }
+        else
+        {
+            exchange.onEnded(ended);
+        }
+        return true;
+    }
+
+    private boolean isDue(final Raft raft, final long nowNs)
+    {
+        hasPeers = raft.configuration().members().length > 1;
+        return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
+            schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
+                store.newest(), nowNs) &&
+            !isSpared(raft, nowNs));
+    }
+
+    /**
+     * Whether a leader skips a long snapshot because its clients would have to wait. After several skipped ones it
+     * hands over leadership, and takes one as a follower. If no member takes over for as long again, it takes one
+     * itself. An operator waits only for one attempt to hand over.
+     */
+    private boolean isSpared(final Raft raft, final long nowNs)
+    {
+        if (Role.LEADER != raft.role() || applier.isAppliedDuringSnapshot() ||
+            1 == raft.configuration().members().length || isShort())
+        {
+            return false;
+        }
+        ask();
+        skipped.add(applier.appliedIndex(), applier.appliedBytes(), nowNs);
+        if (isOffered && !hasHandedOver && (schedule.isRequested || skipped.count >= SPARED))
+        {
+            hasHandedOver = raft.transferLeadership();
+        }
+        return !isOffered || raft.isTransferring() || !schedule.isRequested && skipped.count < 2 * SPARED;
+    }
+
+    /** Commands do not wait for the messages to clients, which are written last. */
+    private boolean isShort()
+    {
+        return (taskLength > 0 ? taskLength : lastLength() - applier.pushes().keptBytes()) <= SHORT_LENGTH;
+    }
+
+    /** Finds out whether the state machine has snapshots at all, before the leader hands over leadership for one. */
+    private void ask()
+    {
+        if (!isAsked)
+        {
+            isAsked = true;
+            final SnapshotTask asked = applier.freeze();
+            isOffered = null != asked;
+            if (isOffered)
+            {
+                asked.close();
+            }
+        }
+    }
+
+    private int begin(final Raft raft, final long nowNs)
+    {
+        final long index = applier.appliedIndex();
+        final Configuration members = raft.configurationAt(index);
+        output = null == members ? null : store.take(index, applier.appliedTerm());
+        if (null == output)
+        {
+            return 0;
+        }
+        final SnapshotTask task = applier.freeze();
+        if (null == task)
+        {
+            schedule.onBegun(applier.appliedBytes(), nowNs);
+            isOffered = false;
+            output.abandon();
+            return 1;
+        }
+        turnNs = nowNs;
+        isUrgent = false;
+        taskLength = 0;
+        hasHandedOver = false;
+        skipped.count = 0;
+        if (applier.isAppliedDuringSnapshot())
+        {
+            turnNs += schedule.turnNs(raft, expectedLength(task));
+        }
+        schedule.onBegun(applier.appliedBytes(), nowNs);
+        rate.begin(turnNs);
+        manifest = new SnapshotManifest(
+            store.config().clusterId(), store.config().groupId(), store.config().chunkLength(),
+            index, applier.appliedTerm(), applier.appliedToken(), applier.appliedClusterTimeNs(),
+            applier.stateDigest(), log.frameCrcAt(index), 1, 0, members.toBytes());
+        writer = new RecordWriter(output);
+        frozen = new FrozenState(applier, writer, task, sessions);
+        return 1;
+    }
+
+    private long expectedLength(final SnapshotTask task)
+    {
+        final long expected = task.expectedLength();
+        return expected > 0 ? expected + applier.timers().encodedLength() : lastLength();
+    }
+
+    private long lastLength()
+    {
+        // The first snapshot is probably no longer than the log from which its state was built.
+        return null == store.newest() ? applier.appliedBytes() : store.newest().contentLength();
+    }
+
+    private int write(final long nowNs)
+    {
+        final int slice = sliceLength(nowNs);
+        if (0 == slice)
+        {
+            return 0;
+        }
+        final boolean isTaskOpen = frozen.isTaskOpen();
+        writer.beginSlice(slice);
+        final boolean isWritten = frozen.doWork();
+        final int written = slice - writer.budget();
+        taskLength += isTaskOpen ? written : 0;
+        rate.use(isTaskOpen && isUrgent ? 0 : written);
+        if (isWritten)
+        {
+            output.finish(manifest::withContent);
+            endTask();
+        }
+        else if (frozen.hasFailed())
+        {
+            giveWay();
+        }
+        return 1;
+    }
+
+    /** Bytes that may be written in this cycle. There is no limit if commands wait for the end of the snapshot. */
+    private int sliceLength(final long nowNs)
+    {
+        isUrgent |= !applier.isAppliedDuringSnapshot();
+        if (isUrgent && frozen.isTaskOpen())
+        {
+            return policy.sliceLength();
+        }
+        if (schedule.isRequested && nowNs - turnNs < 0)
+        {
+            // An operator waits, and would see no progress until this member's turn.
+            turnNs = nowNs;
+            rate.begin(nowNs);
+        }
+        final long allowance = nowNs - turnNs < 0 ? 0 : rate.allowance(nowNs);
+        return allowance < Math.min(MIN_SLICE_LENGTH, policy.sliceLength()) ?
+            0 : (int)Math.min(allowance, policy.sliceLength());
+    }
+
+    private void endTask()
+    {
+        frozen.close();
+        frozen = null;
+        writer = null;
+        manifest = null;
+        if (sessions.capacity() > MAX_KEPT_LENGTH)
+        {
+            sessions.wrap(NO_BYTES);
+        }
+    }
+
+    private void onEnded(final Raft raft)
+    {
+        final SnapshotOutput.Outcome outcome = output.outcome();
+        taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
+        output = null;
+        if (null != frozen)
+        {
+            endTask();
+        }
+        if (SnapshotOutput.Outcome.DURABLE == outcome)
+        {
+            final SnapshotManifest taken = store.newest();
+            raft.digests().onTaken(taken.index(), digestOf(taken));
+            applier.unapplied().forgetBefore(log.firstIndex());
+            store.putNote(taken, applier.unapplied().encode(taken.index()));
+            purge(raft);
+        }
+    }
+
+    /** If the state machine has no digest, its written bytes are compared. */
+    private static long digestOf(final SnapshotManifest snapshot)
+    {
+        return 0 == snapshot.stateDigest() ? snapshot.contentCrc() : snapshot.stateDigest();
+    }
+
+    /** Gives up the log below the newest snapshot, except entries for followers that are behind. */
+    private void purge(final Raft raft)
+    {
+        final long behind = store.newest().index() + 1;
+        final long keepFrom = Math.min(behind - policy.tailEntries(), raft.neededFrom(behind - policy.lagEntries()));
+        if (keepFrom > log.firstIndex())
+        {
+            log.purgeTo(keepFrom);
+        }
+    }
+
+    /** Index of the newest durable snapshot; 0 if there is none. */
+    long newestIndex()
+    {
+        final SnapshotManifest newest = store.newest();
+        return null == newest ? 0 : newest.index();
+    }
+
+    /** Bytes written of the snapshot being taken; -1 if there is none. */
+    long takenBytes()
+    {
+        return null == output ? -1 : output.nextChunk() * (long)store.config().chunkLength();
+    }
+
+    /** Progress of the snapshot being loaded, in percent; -1 if there is none. */
+    int loadedPercent()
+    {
+        return null == load ? -1 : load.percent();
+    }
+
+    /** Whether a snapshot is being taken, loaded or received. */
+    boolean isInFlight()
+    {
+        return null != output || isLoading() || exchange.receivedPercent() >= 0;
+    }
+
+    /** Gives up unfinished work, because the replica stops. */
+    void stop()
+    {
+        if (null != frozen)
+        {
+            endTask();
+        }
+        if (null != output)
+        {
+            output.abandon();
+            output = null;
+        }
+        if (null != load)
+        {
+            load.close();
+        }
+    }
+}

@@ -1,0 +1,492 @@
+package io.ukehi.internal.replica;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.ukehi.codecs.entry.SessionCloseEntryEncoder;
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
+import io.ukehi.codecs.entry.SessionKeepAliveEntryEncoder;
+import io.ukehi.codecs.entry.SessionOpenEntryEncoder;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.ReplyMemory;
+import io.ukehi.internal.statemachine.SessionListener;
+import io.ukehi.internal.statemachine.SessionOwner;
+import io.ukehi.internal.statemachine.SessionProposals;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.Sessions;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.ClientIdentity;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Turns clients' requests about their sessions into log entries, at the leader: in order, within limits, and only if
+ * they are not in the log already. {@link Sessions} alone makes sure that each command is applied once; this class only
+ * keeps useless entries out of the log.
+ * <p>
+ * A leader uses the table of sessions only after it has applied the first entry of its term. Then the table covers
+ * everything committed before the term, and the leader counts its own proposals.
+ * <p>
+ * Duty-cycle thread. Commands allocate nothing.
+ */
+public final class SessionGate
+{
+    /** Nothing to do: the listener has received the reply, or will receive it because the command is under way. */
+    public static final long DONE = 0;
+
+    private static final long KEEP_ALIVE_INTERVAL_NS = Sessions.MAX_STEP_NS / 2;
+    private static final int KEEP_ALIVES_IN_ENTRY = 32;
+    private static final int KEEP_ALIVES_IN_TIMEOUT = 4;
+    private static final int BLOCK_LENGTH = SessionCommandEntryDecoder.BLOCK_LENGTH;
+
+    /** Longest payload of an entry for sessions other than a command, in bytes. */
+    public static final int MAX_PAYLOAD_LENGTH = KEEP_ALIVES_IN_ENTRY * SessionKeepAliveEntryEncoder.BLOCK_LENGTH;
+
+    private final Raft raft;
+    private final CommandApplier applier;
+    private final Sessions sessions;
+    private final PendingProposals pending;
+    private final SessionListener listener;
+    private final SessionLimits limits;
+    private final BooleanSupplier isRecovering;
+    private final UnsafeBuffer entry = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH]);
+    private final UnsafeBuffer release = new UnsafeBuffer(new byte[BLOCK_LENGTH]);
+    private final SessionCommandEntryEncoder releaseEntry = new SessionCommandEntryEncoder();
+    private final SessionOpenEntryEncoder openEntry = new SessionOpenEntryEncoder();
+    private final SessionCloseEntryEncoder closeEntry = new SessionCloseEntryEncoder();
+    private long keepAliveDueNs;
+    private boolean isKeepAliveDueKnown;
+    /** Sessions that were requested in this term, and whose entries are not applied yet. */
+    private int opensInFlight;
+    private long opensTerm;
+    private long repeatCount;
+    /** Rounds of keep-alives for which it still counts that a client has found no memory. */
+    private long shortageRounds;
+
+    SessionGate(
+        final Raft raft,
+        final CommandApplier applier,
+        final PendingProposals pending,
+        final SessionListener listener,
+        final SessionLimits limits,
+        final BooleanSupplier isRecovering)
+    {
+        this.raft = raft;
+        this.applier = applier;
+        this.sessions = applier.sessions();
+        this.pending = pending;
+        this.listener = listener;
+        this.limits = limits;
+        this.isRecovering = isRecovering;
+        sessions.memory().limit(limits.keptRepliesBytes());
+    }
+
+    /** Length of the entry's payload for a command of a session. */
+    public static int payloadLength(final int commandLength)
+    {
+        return BLOCK_LENGTH + commandLength;
+    }
+
+    /**
+     * Opens a session for a client, which may repeat the request.
+     *
+     * @return {@link #DONE} if the client already has a session, for which the listener was called; the index of the
+     *         entry that will open or renew one; {@link Refusal#SESSION_LIMIT}; or as {@link Replica#propose}.
+     */
+    public long open(final long clientId)
+    {
+        return open(clientId, null);
+    }
+
+    /** Who has opened the session of a client; null if it has none, or had no certificate. */
+    public ClientIdentity ownerOf(final long clientId)
+    {
+        final SessionState session = sessions.ofClient(clientId);
+        return null == session ? null : session.owner();
+    }
+
+    /** As {@link #open(long)}, for a client with a certificate, or null. */
+    public long open(final long clientId, final ClientIdentity identity)
+    {
+        final long refusal = refusal();
+        if (refusal < 0)
+        {
+            if (Refusal.BACK_PRESSURED.is(refusal))
+            {
+                raft.wantEntry();
+            }
+            return refusal;
+        }
+        final SessionState existing = sessions.ofClient(clientId);
+        if (null != existing && (existing.isClosed() || sessions.silenceNs(existing) <= existing.timeoutNs() / 2))
+        {
+            listener.onSessionOpened(clientId, existing);
+            return DONE;
+        }
+        if (null != existing && isHoarding(existing))
+        {
+            return Refusal.SESSION_LIMIT.code;
+        }
+
+        // A session that has long been silent could expire with the client's next command. An entry renews or ends it.
+        if (opensTerm != raft.term())
+        {
+            opensTerm = raft.term();
+            opensInFlight = 0;
+        }
+        final boolean isOperator = null != identity && identity.role().includes(ClientIdentity.Role.ADMIN);
+        final int sessionLimit = limits.sessionLimit() + (isOperator ? SessionLimits.OPERATOR_SESSIONS : 0);
+        // New clients are refused before those with a session have to wait.
+        if (null == existing &&
+            (sessions.count() + opensInFlight >= sessionLimit || !isOperator && sessions.memory().isCrowded()))
+        {
+            CoverageMark.SESSION_LIMIT_REACHED.hit();
+            onRefused();
+            return Refusal.SESSION_LIMIT.code;
+        }
+        openEntry.wrap(entry, 0)
+            .clientId(clientId)
+            .timeoutNs(limits.timeoutNs())
+            .sessionLimit(sessionLimit)
+            .replyLimit(limits.replyLimit())
+            .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensInFlight))
+            .pushRetention(limits.pushRetention());
+        final int length = SessionOwner.write(identity, entry, SessionOpenEntryEncoder.BLOCK_LENGTH);
+        final long index = raft.propose(
+            null == identity ? EntryType.SESSION_OPEN : EntryType.NAMED_SESSION_OPEN, entry, 0, length);
+        opensInFlight += index > 0 ? 1 : 0;
+        if (null != existing && Refusal.STORAGE_FULL.is(index))
+        {
+            // The client can still read, and no session expires while the log takes no entries.
+            listener.onSessionOpened(clientId, existing);
+            return DONE;
+        }
+        return index;
+    }
+
+    /** The entry of a requested session is applied. */
+    void onOpenApplied(final long term)
+    {
+        opensInFlight -= opensTerm == term && opensInFlight > 0 ? 1 : 0;
+    }
+
+    /**
+     * Closes a client's session.
+     *
+     * @return {@link #DONE} if it has none; otherwise as {@link Replica#propose}.
+     */
+    public long close(final long clientId)
+    {
+        final long refusal = refusal();
+        final SessionState session = refusal < 0 ? null : sessions.ofClient(clientId);
+        if (null == session)
+        {
+            return refusal;
+        }
+        closeEntry.wrap(entry, 0).sessionId(session.id());
+        return raft.propose(EntryType.SESSION_CLOSE, entry, 0, SessionCloseEntryEncoder.BLOCK_LENGTH);
+    }
+
+    /**
+     * Accepts a command of a session.
+     *
+     * @param clientId that must own the session.
+     * @param payload  of the entry: session id, sequence, first unanswered sequence and the user's bytes.
+     * @param offset   of the payload in bytes.
+     * @param length   of the payload in bytes, 24 or more.
+     * @return the entry's index, {@link #DONE}, or the reason for a refusal: a code of this class or of {@link
+     *         Replica#propose}.
+     */
+    public long propose(final long clientId, final DirectBuffer payload, final int offset, final int length)
+    {
+        Invariant.check(length >= BLOCK_LENGTH, "a command names its session", length);
+        final long refusal = refusal();
+        if (refusal < 0)
+        {
+            return refusal;
+        }
+        final long sessionId = payload.getLong(
+            offset + SessionCommandEntryDecoder.sessionIdEncodingOffset(), LITTLE_ENDIAN);
+        final long sequence = payload.getLong(
+            offset + SessionCommandEntryDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
+        final long firstUnanswered = payload.getLong(
+            offset + SessionCommandEntryDecoder.firstUnansweredEncodingOffset(), LITTLE_ENDIAN);
+        if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence)
+        {
+            return Refusal.MALFORMED.code;
+        }
+        final SessionState session = sessions.get(sessionId);
+        if (null == session)
+        {
+            return noSession(sessionId);
+        }
+        if (session.clientId() != clientId)
+        {
+            return Refusal.FORGED.code;
+        }
+        final long verdict = admit(session, sequence, firstUnanswered, length);
+        if (verdict <= DONE)
+        {
+            return verdict;
+        }
+        final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
+        if (index > 0)
+        {
+            session.proposals(raft.term()).onProposed(sequence, length - BLOCK_LENGTH);
+            sessions.memory().onProposals(session);
+            pending.add(index, raft.term(), session.id(), sequence, length);
+        }
+        return index;
+    }
+
+    private long noSession(final long sessionId)
+    {
+        if (sessionId > applier.appliedIndex())
+        {
+            // A later leader may have opened this session, so this node must not call it lost.
+            return Refusal.NOT_LEADER.code;
+        }
+        CoverageMark.SESSION_LOST_TOLD.hit();
+        return Refusal.NO_SESSION.code;
+    }
+
+    /** Returns 1 if the command belongs into the log now; otherwise {@link #DONE} or a refusal. */
+    private long admit(final SessionState session, final long sequence, final long firstUnanswered, final int length)
+    {
+        final long term = raft.term();
+        if (session.isClosed() && sequence > session.lastSequence())
+        {
+            return DONE;
+        }
+        if (sequence < session.nextToPropose(term))
+        {
+            confirm(session, firstUnanswered);
+            answerAgain(session, sequence);
+            return DONE;
+        }
+        if (sequence > session.nextToPropose(term))
+        {
+            CoverageMark.GAP_REFUSED.hit();
+            return Refusal.OUT_OF_ORDER.code;
+        }
+        final SessionProposals proposals = session.proposals(term);
+        if (proposals.count() > 0 && mustWait(session, proposals, sequence, firstUnanswered, length) ||
+            !pending.hasRoom(length) || isGreedy(session, sequence, proposals.bytes()))
+        {
+            return Refusal.BACK_PRESSURED.code;
+        }
+        if (!session.hasRoomFor(sequence, firstUnanswered, 0) ||
+            !sessions.memory().admits(session, proposals, firstUnanswered))
+        {
+            // Only a command that confirms more replies can pass, so the client must send this one again.
+            CoverageMark.SESSION_BUSY.hit();
+            onRefused();
+            confirm(session, firstUnanswered);
+            return Refusal.SESSION_BUSY.code;
+        }
+        return 1;
+    }
+
+    /**
+     * Whether a command has to wait until commands in flight are applied. To refuse it now would make the client send
+     * those again.
+     */
+    private boolean mustWait(
+        final SessionState session,
+        final SessionProposals proposals,
+        final long sequence,
+        final long firstUnanswered,
+        final int length)
+    {
+        final boolean areSomeInVain = proposals.count() > sequence - 1 - session.lastSequence();
+        return areSomeInVain || !proposals.isWindowOpen() ||
+            proposals.bytes() + length - BLOCK_LENGTH > limits.inflightBytes() ||
+            !session.hasRoomFor(sequence, firstUnanswered, proposals.expectedBytes()) ||
+            !sessions.memory().admits(session, proposals, firstUnanswered);
+    }
+
+    /**
+     * A client says that it has all replies of its session below a sequence. It says so once to each leader.
+     *
+     * @return false if this leader cannot take it yet.
+     */
+    public boolean confirm(final long clientId, final long sessionId, final long firstUnanswered)
+    {
+        final long refusal = refusal();
+        final SessionState session = refusal < 0 ? null : sessions.get(sessionId);
+        if (null != session && session.clientId() == clientId)
+        {
+            confirm(session, firstUnanswered);
+        }
+        return !Refusal.BACK_PRESSURED.is(refusal);
+    }
+
+    private void confirm(final SessionState session, final long firstUnanswered)
+    {
+        final SessionProposals proposals = session.proposals(raft.term());
+        proposals.confirmedTo = Math.max(proposals.confirmedTo, Math.min(firstUnanswered, session.lastSequence() + 1));
+        release(session);
+    }
+
+    /**
+     * Lets the members drop a session's confirmed replies, if others may need their memory. The entry repeats an
+     * applied sequence without a command, which members of all versions understand. Returns the number of
+     * proposed entries.
+     */
+    private int release(final SessionState session)
+    {
+        final SessionProposals proposals = session.proposals(raft.term());
+        final long from = Math.max(proposals.releasedTo, session.firstUnanswered());
+        if (!sessions.memory().isFilling() ||
+            session.keptBytesFrom(from) - session.keptBytesFrom(proposals.confirmedTo) < ReplyMemory.FEW_BYTES)
+        {
+            return 0;
+        }
+        releaseEntry.wrap(release, 0)
+            .sessionId(session.id())
+            .sequence(proposals.confirmedTo - 1)
+            .firstUnanswered(proposals.confirmedTo);
+        if (raft.propose(EntryType.SESSION_COMMAND, release, 0, BLOCK_LENGTH) <= 0)
+        {
+            return 0;
+        }
+        CoverageMark.REPLIES_RELEASED.hit();
+        proposals.releasedTo = proposals.confirmedTo;
+        return 1;
+    }
+
+    /**
+     * Whether a session must confirm replies or expire, because others need the memory of its replies. To close it at
+     * once would free locks whose holder still trusts them.
+     */
+    private boolean isHoarding(final SessionState session)
+    {
+        final ReplyMemory memory = sessions.memory();
+        return shortageRounds > 0 && memory.isCrowded() &&
+            memory.keepsMuch(session, session.proposals(raft.term()).confirmedTo);
+    }
+
+    /** A command or a new session was refused, perhaps for want of memory. */
+    private void onRefused()
+    {
+        shortageRounds = sessions.memory().isCrowded() ? 2 * limits.timeoutNs() / KEEP_ALIVE_INTERVAL_NS + 1 : 0;
+    }
+
+    /**
+     * Whether a session exceeds its share of this node's limit. That matters only if half of the limit is used: the
+     * second half is for sessions below their share.
+     */
+    private boolean isGreedy(final SessionState session, final long sequence, final long bytesInFlight)
+    {
+        if (!pending.isHalfFull())
+        {
+            return false;
+        }
+        final int sharers = 2 * sessions.count();
+        final boolean isGreedy = sequence - 1 - session.lastSequence() > pending.capacity / sharers ||
+            bytesInFlight > pending.maxBytes / sharers;
+        if (isGreedy)
+        {
+            CoverageMark.GREEDY_SESSION_HELD_BACK.hit();
+        }
+        return isGreedy;
+    }
+
+    /** Repeats the kept reply, if there is one and the client may not have it. */
+    private void answerAgain(final SessionState session, final long sequence)
+    {
+        repeatCount++;
+        if (session.hasReply(sequence))
+        {
+            CoverageMark.ANSWERED_FROM_CACHE.hit();
+            listener.onRepeated(session, sequence);
+        }
+        else if (sequence > session.lastSequence())
+        {
+            CoverageMark.COMMAND_IN_FLIGHT.hit();
+        }
+    }
+
+    /**
+     * Keeps the sessions of connected clients alive, and lets time pass for the others. Called in every cycle.
+     *
+     * @return number of proposed entries.
+     */
+    public int doWork(final long nowNs, final ClientPresence clients)
+    {
+        if (isKeepAliveDueKnown && nowNs - keepAliveDueNs < 0 || refusal() < 0)
+        {
+            return 0;
+        }
+        isKeepAliveDueKnown = true;
+        keepAliveDueNs = nowNs + KEEP_ALIVE_INTERVAL_NS;
+        shortageRounds = Math.max(0, shortageRounds - 1);
+        int proposed = 0;
+        int count = 0;
+        boolean isAnyAway = false;
+        for (int i = 0; i < sessions.count(); i++)
+        {
+            final SessionState session = sessions.at(i);
+            // The entry counts as a sign of life.
+            proposed += clients.isPresent(session.clientId()) ? release(session) : 0;
+            if (session.isClosed())
+            {
+                // The client may have missed it, as when the leader changed.
+                listener.onShutOut(session);
+                isAnyAway = true;
+                continue;
+            }
+            // A client cannot confirm a reply that this member holds back.
+            final boolean isPresent = clients.isPresent(session.clientId()) &&
+                (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
+            isAnyAway |= !isPresent;
+            if (isPresent && sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT)
+            {
+                entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);
+                if (KEEP_ALIVES_IN_ENTRY == count)
+                {
+                    proposed += proposeKeepAlive(count);
+                    count = 0;
+                }
+            }
+        }
+        if (count > 0 || isAnyAway && 0 == proposed)
+        {
+            proposed += proposeKeepAlive(count);
+        }
+        return proposed;
+    }
+
+    /** If there is no room for this entry, the next one is due long before a session expires. */
+    private int proposeKeepAlive(final int count)
+    {
+        final int length = count * SessionKeepAliveEntryEncoder.BLOCK_LENGTH;
+        return raft.propose(EntryType.SESSION_KEEP_ALIVE, entry, 0, length) > 0 ? 1 : 0;
+    }
+
+    /** Number of repeated commands since the start. They were answered again, or were still under way. */
+    public long repeatCount()
+    {
+        return repeatCount;
+    }
+
+    /** The reason why this node cannot decide about sessions now; 0 if it can. */
+    private long refusal()
+    {
+        if (isRecovering.getAsBoolean())
+        {
+            return Refusal.RECOVERING.code;
+        }
+        if (Role.LEADER != raft.role())
+        {
+            return Refusal.NOT_LEADER.code;
+        }
+        return applier.appliedTerm() == raft.term() ? 0 : Refusal.BACK_PRESSURED.code;
+    }
+}

@@ -1,0 +1,137 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.snapshot.SnapshotException;
+import io.ukehi.internal.snapshot.SnapshotInput;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.statemachine.SnapshotLoader;
+import java.util.ArrayDeque;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Replaces the state by that of a snapshot, slice by slice. Nothing may be applied meanwhile. Duty-cycle thread. */
+final class StateLoad
+{
+    /** Bytes of state that are loaded in one cycle. The node does nothing else meanwhile. */
+    private static final int SLICE_LENGTH = 256 * 1024;
+
+    private final CommandApplier applier;
+    private final SnapshotInput input;
+    private final Configuration agreed;
+    private final SnapshotLoader loader;
+    private final SnapshotLoader pushes;
+    private final RecordReader reader;
+    /** A buffer that grows would need a multiple of their memory. */
+    private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
+    private int sessionsLength;
+
+    StateLoad(final CommandApplier applier, final SnapshotInput input)
+    {
+        this.applier = applier;
+        this.input = input;
+        this.agreed = Configuration.decode(input.manifest().members());
+        // First, because the state machine may write other records by other rules.
+        applier.appliedLimits().applyRulesVersion(agreed, input.manifest().index());
+        this.loader = applier.load();
+        this.pushes = applier.pushes().load();
+        this.reader = new RecordReader(input, this::onRecord);
+    }
+
+    SnapshotManifest manifest()
+    {
+        return input.manifest();
+    }
+
+    /** Loads a slice. Returns chunks read. */
+    int doWork()
+    {
+        return reader.doWork(SLICE_LENGTH);
+    }
+
+    /** Whether all records are loaded. */
+    boolean isEnded()
+    {
+        return reader.isEnded();
+    }
+
+    private void onRecord(final int kind, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (RecordWriter.STATE == kind)
+        {
+            try
+            {
+                loader.onRecord(buffer, offset, length);
+            }
+            catch (final Throwable thrown)
+            {
+                throw applier.failure("SnapshotLoader.onRecord", thrown);
+            }
+        }
+        else if (RecordWriter.SESSIONS == kind)
+        {
+            sessionPieces.add(new byte[length]);
+            buffer.getBytes(offset, sessionPieces.getLast());
+            sessionsLength += length;
+        }
+        else if (RecordWriter.TIMERS == kind)
+        {
+            applier.timers().load(buffer, offset, length);
+        }
+        else if (RecordWriter.PUSHES == kind)
+        {
+            pushes.onRecord(buffer, offset, length);
+        }
+        else
+        {
+            throw new SnapshotException("the snapshot at index " + input.manifest().index() +
+                " has a record of unknown kind " + kind + ": a later version wrote it");
+        }
+    }
+
+    /** Puts the loaded state into force. Returns the manifest. */
+    SnapshotManifest complete()
+    {
+        final SnapshotManifest loaded = input.manifest();
+        try
+        {
+            loader.onEnd();
+        }
+        catch (final Throwable thrown)
+        {
+            throw applier.failure("SnapshotLoader.onEnd", thrown);
+        }
+        pushes.onEnd();
+        loadSessions();
+        applier.appliedLimits().applyLimits(agreed);
+        applier.restore(loaded.index(), loaded.term(), loaded.token(), loaded.clusterTimeNs());
+        if (loaded.stateDigest() != applier.stateDigest())
+        {
+            throw new SnapshotException("the snapshot at index " + loaded.index() + " has digest " +
+                loaded.stateDigest() + ", the state made from it " + applier.stateDigest());
+        }
+        return loaded;
+    }
+
+    private void loadSessions()
+    {
+        applier.sessions().clear();
+        final UnsafeBuffer sessions = new UnsafeBuffer(new byte[sessionsLength]);
+        for (int at = 0; at < sessionsLength; at += sessionPieces.remove().length)
+        {
+            sessions.putBytes(at, sessionPieces.element());
+        }
+        applier.sessions().readFrom(sessions, 0, sessionsLength);
+    }
+
+    /** Progress in percent. */
+    int percent()
+    {
+        return (int)(100L * reader.chunk() / input.manifest().chunkCount());
+    }
+
+    void close()
+    {
+        input.close();
+    }
+}

@@ -1,0 +1,496 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionCloseEntryDecoder;
+import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
+import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
+import io.ukehi.codecs.entry.TimerEntryDecoder;
+import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.UnknownEntryTypeException;
+import io.ukehi.statemachine.UnknownRulesException;
+import java.util.function.Supplier;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+
+/**
+ * Applies committed entries to the user's state machine, each exactly once and in order (Raft section 5.3). It is the
+ * only caller of the {@link StateMachine}.
+ * <p>
+ * The payload of a command is the CommandEntry block (sender and correlation id), then the user's bytes, which the
+ * state machine reads where they lie in the log:
+ * <pre>
+ *   0               8               16
+ *  +---------------+---------------+-----------------+
+ *  |   sessionId   | correlationId |  user's bytes   |
+ *  +---------------+---------------+-----------------+
+ * </pre>
+ * The applier <b>skips</b> and reports a committed command whose payload is shorter than the block. Only a bug
+ * or a hostile peer can cause one. Its bytes are the same on every replica, and no later version can give it a meaning,
+ * because the block never grows (another layout would be another entry type). So skipping it leaves all replicas equal,
+ * while stopping would stop every node at every restart. An entry of <b>unknown type</b> is different: a later version
+ * may act on it, so the node stops with {@link UnknownEntryTypeException}. A command from a log of the earlier
+ * implementation has no block. {@link SessionApplier} applies the entries of clients' sessions.
+ * <p>
+ * Owned by the duty-cycle thread. Allocates nothing after construction, except to report a failure. After an exception
+ * it applies nothing more, because the state machine may have applied a part of the command.
+ */
+public final class CommandApplier
+{
+    /** Result of {@link #query}: the state machine answers no queries. */
+    public static final int UNSUPPORTED = -1;
+
+    /**
+     * Bytes of the log that are checked before they are applied. Nothing is copied; the limit keeps them in the
+     * processor's cache.
+     */
+    private static final int MAX_RUN_LENGTH = 1024 * 1024;
+
+    private final RaftLog log;
+    private final AppliedListener listener;
+    private final EntryCursor cursor;
+    private final CommandEntryDecoder commandEntry = new CommandEntryDecoder();
+    private final TimerEntryDecoder timerEntry = new TimerEntryDecoder();
+    private final AppliedState state;
+    private final Sessions sessions = new Sessions();
+    private final Pushes pushes;
+    private final SessionApplier sessionApplier;
+    private final Timers timers = new Timers();
+    private final Supplier<Boolean> isAppliedDuringSnapshot;
+
+    /** Fencing token of the last command; never falls. */
+    private long commandToken = 0;
+    private long appliedBytes = 0;
+    private final AppliedLimits appliedLimits;
+    private boolean started = false;
+    private boolean isWaitingForRepair;
+    private boolean isFrozen;
+    /** Timers that may still fire in this call of {@link #apply}. */
+    private int timersLeft;
+
+    /**
+     * Before {@link #start()} nothing can be applied.
+     *
+     * @param log            to read committed entries from.
+     * @param stateMachine   the user's.
+     * @param listener       called for each applied command.
+     * @param maxReplyLength longest reply in bytes, allocated here off heap. It should be the same on all nodes.
+     *                       Otherwise a long reply may stop some nodes only.
+     */
+    public CommandApplier(
+        final RaftLog log, final StateMachine stateMachine, final AppliedListener listener, final int maxReplyLength)
+    {
+        this.log = log;
+        this.listener = listener;
+        this.cursor = log.newCursor();
+        this.pushes = new Pushes(maxReplyLength);
+        this.state = new AppliedState(
+            stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
+        this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
+        this.appliedLimits = new AppliedLimits(state, timers, sessions.memory());
+        this.sessionApplier = new SessionApplier(sessions, pushes, cursor, state, listener);
+    }
+
+    /** Whether a stack frame calls the state machine with a command or a timer. */
+    public static boolean isCommand(final StackTraceElement frame)
+    {
+        return AppliedState.class.getName().equals(frame.getClassName()) &&
+            (AppliedState.APPLY_COMMAND.equals(frame.getMethodName()) ||
+            AppliedState.APPLY_TIMER.equals(frame.getMethodName()));
+    }
+
+    /** Starts the state machine with an empty state. Entries follow from the first one on, or a {@link #restore}. */
+    public void start()
+    {
+        Invariant.check(!started, "an applier is started once");
+        started = true;
+        state.start();
+    }
+
+    /** Makes the state machine freeze its state: see {@link StateMachine#onTakeSnapshot()}. */
+    public SnapshotTask freeze()
+    {
+        return state.get("onTakeSnapshot", state.stateMachine::onTakeSnapshot);
+    }
+
+    /** Tells whether a frozen state is being written, for which the state machine may want commands to wait. */
+    public void frozen(final boolean isWritten)
+    {
+        isFrozen = isWritten;
+    }
+
+    /** Whether commands may be applied while a frozen state is written. */
+    public boolean isAppliedDuringSnapshot()
+    {
+        return state.get("isAppliedDuringSnapshot", isAppliedDuringSnapshot);
+    }
+
+    /**
+     * Drops the timers, and makes the state machine drop its state and load another: see {@link
+     * StateMachine#onLoadSnapshot()}.
+     */
+    public SnapshotLoader load()
+    {
+        timers.clear();
+        return state.get("onLoadSnapshot", state.stateMachine::onLoadSnapshot);
+    }
+
+    /**
+     * The state machine has loaded a snapshot, and continues with the entry after it. Index, term, token and time are
+     * stored with the state, so no entry is applied twice or left out.
+     */
+    public void restore(final long index, final long term, final long token, final long clusterTimeNs)
+    {
+        Invariant.check(started && !state.isBlocked, "a state is restored while nothing is applied", index);
+        Invariant.check(index >= state.index && term >= state.term,
+            "a snapshot never takes a state back", index, state.index);
+        state.index = index;
+        state.term = term;
+        state.token = token;
+        state.clusterTimeNs = clusterTimeNs;
+        commandToken = token;
+        state.unapplied.reset(index + 1);
+    }
+
+    /** What the members have agreed on. */
+    public AppliedLimits appliedLimits()
+    {
+        return appliedLimits;
+    }
+
+    /**
+     * Applies committed entries, at most {@code maxEntries}.
+     *
+     * @param commitIndex last committed entry, at most {@link RaftLog#lastIndex()}. An older commit index does no harm.
+     * @param maxEntries  1 or more; limits the time in this duty cycle. No entry follows in this call once as many
+     *                    timers have fired.
+     * @return number of applied entries, no-ops included.
+     * @throws StateMachineException     if the state machine threw.
+     * @throws UnknownEntryTypeException if an entry's type is unknown.
+     * @throws UnknownRulesException     if the state machine does not know the rules of the next entries.
+     */
+    public int apply(final long commitIndex, final int maxEntries)
+    {
+        Invariant.check(started, "an applier is started before it applies");
+        Invariant.check(!state.isBlocked, "nothing is applied from within apply, nor after a failure", state.index);
+        if (commitIndex <= state.index)
+        {
+            return 0;
+        }
+        Invariant.check(commitIndex <= log.lastIndex(),
+            "a committed entry is in the log", commitIndex, log.lastIndex());
+        Invariant.check(maxEntries > 0, "a batch has room for an entry", maxEntries);
+
+        final long fromIndex = state.index;
+        // A comparison of differences cannot overflow.
+        final long toIndex = commitIndex - fromIndex > maxEntries ? fromIndex + maxEntries : commitIndex;
+        // This stays true if anything below throws, because the applier cannot continue then.
+        state.isBlocked = true;
+        isWaitingForRepair = false;
+        timersLeft = maxEntries;
+        while (state.index < toIndex && !isWaitingForRepair && timersLeft > 0)
+        {
+            applyRun(toIndex);
+            if (isFrozen && !isAppliedDuringSnapshot())
+            {
+                break;
+            }
+        }
+        state.isBlocked = false;
+        return (int)(state.index - fromIndex);
+    }
+
+    /**
+     * Asks the state machine about its state at {@link #appliedIndex()}. The answer is in {@link #queryReply()}, from 0
+     * on, until the next call of any method here.
+     *
+     * @return length of the answer in bytes; {@link #UNSUPPORTED} if there is none.
+     * @throws QueryFailedException if the state machine threw. The applier can go on.
+     */
+    public int query(final DirectBuffer buffer, final int offset, final int length)
+    {
+        Invariant.check(started && !state.isBlocked, "a state is asked between two commands", state.index);
+        return state.query(buffer, offset, length) ? state.reply.length() : UNSUPPORTED;
+    }
+
+    /** The answer to the last {@link #query}. */
+    public DirectBuffer queryReply()
+    {
+        return state.reply.content;
+    }
+
+    /** Highest index that the state contains. Never above any commit index given to {@link #apply}. */
+    public long appliedIndex()
+    {
+        return state.index;
+    }
+
+    /** Term of the entry at {@link #appliedIndex()}, 0 before the first. */
+    public long appliedTerm()
+    {
+        return state.term;
+    }
+
+    /** Fencing token of that entry. */
+    public long appliedToken()
+    {
+        return state.token;
+    }
+
+    /** Cluster time of that entry, nanoseconds since the epoch. */
+    public long appliedClusterTimeNs()
+    {
+        return state.clusterTimeNs;
+    }
+
+    /** Whether the last {@link #apply} stopped before a damaged entry. */
+    public boolean isWaitingForRepair()
+    {
+        return isWaitingForRepair;
+    }
+
+    /** Bytes of log that were applied, frames included, since this applier was made. */
+    public long appliedBytes()
+    {
+        return appliedBytes;
+    }
+
+    /** The clients' sessions at {@link #appliedIndex()}: part of the replicated state, beside the state machine. */
+    public Sessions sessions()
+    {
+        return sessions;
+    }
+
+    /** Commands of the log that were committed and not applied. */
+    public UnappliedCommands unapplied()
+    {
+        return state.unapplied;
+    }
+
+    /** The newest messages to clients at {@link #appliedIndex()}: part of the replicated state, too. */
+    public Pushes pushes()
+    {
+        return pushes;
+    }
+
+    /** The pending timers at {@link #appliedIndex()}: part of the replicated state, too. */
+    public Timers timers()
+    {
+        return timers;
+    }
+
+    /** Digest of the replicated state at {@link #appliedIndex()}; 0 if the state machine has none. */
+    public long stateDigest()
+    {
+        final long digest = state.get("stateDigest", state.stateMachine::stateDigest);
+        return 0 == digest ? 0 : digest + engineDigest();
+    }
+
+    /** Digest of what the engine keeps beside the state machine: sessions, messages and timers. */
+    public long engineDigest()
+    {
+        return sessions.digest() + pushes.digest() + timers.digest();
+    }
+
+    /** As {@link StateMachine#stateSize()}. */
+    public long stateSize()
+    {
+        // Called in every cycle, so without a lambda and a boxed result.
+        try
+        {
+            return state.stateMachine.stateSize();
+        }
+        catch (final Throwable thrown)
+        {
+            throw state.failure("stateSize", thrown);
+        }
+    }
+
+    /** As {@link StateMachine#doBackgroundWork}. */
+    public int doBackgroundWork(final long nowNs)
+    {
+        try
+        {
+            return state.stateMachine.doBackgroundWork(nowNs);
+        }
+        catch (final Throwable thrown)
+        {
+            throw state.failure("doBackgroundWork", thrown);
+        }
+    }
+
+    /** Passes a change of role or term on to the state machine. */
+    public void onRoleChange(final Role role, final long term)
+    {
+        state.run("onRoleChange", () -> state.stateMachine.onRoleChange(role, term));
+    }
+
+    /** Stops the state machine if it was started. Nothing is applied afterwards. */
+    public void stop()
+    {
+        if (started)
+        {
+            started = false;
+            state.run("onStop", state.stateMachine::onStop);
+        }
+    }
+
+    private void applyRun(final long toIndex)
+    {
+        final int length = log.read(state.index + 1, toIndex, MAX_RUN_LENGTH, cursor);
+        if (Refusal.DAMAGED.is(length))
+        {
+            isWaitingForRepair = true;
+            return;
+        }
+        Invariant.check(length > 0, "a committed entry can be read", state.index + 1, toIndex);
+        appliedBytes += length;
+        state.isInEntry = true;
+        while (timersLeft > 0 && cursor.next())
+        {
+            final boolean isNewTerm = cursor.term() != state.term;
+            applyEntry(toIndex);
+            if (isNewTerm)
+            {
+                state.applyNewTerm();
+            }
+            sessionApplier.onEntryEnd();
+        }
+        state.isInEntry = false;
+        if (timersLeft <= 0)
+        {
+            // The rest of the run is read again.
+            final int applied = cursor.payloadOffset() + cursor.payloadLength() - cursor.offset();
+            appliedBytes -= length - BitUtil.align(applied, Long.BYTES);
+        }
+    }
+
+    private void applyEntry(final long toIndex)
+    {
+        final long index = cursor.index();
+        Invariant.check(index == state.index + 1, "entries are applied one after the other", index, state.index);
+        Invariant.check(index <= toIndex, "applied never exceeds commit", index, toIndex);
+        Invariant.check(cursor.term() >= state.term, "terms never fall", cursor.term(), state.term);
+        Invariant.check(cursor.clusterTimeNs() >= state.clusterTimeNs,
+            "cluster time never falls", cursor.clusterTimeNs(), state.clusterTimeNs);
+        Invariant.check(Long.compareUnsigned(cursor.token(), state.token) >= 0,
+            "tokens never fall", cursor.token(), state.token);
+
+        sessionApplier.onTime();
+        final int type = cursor.type();
+        if (EntryType.SESSION_COMMAND == type || EntryType.COMMAND == type || EntryType.TIMER == type)
+        {
+            checkToken();
+        }
+        if (cursor.payloadLength() < minPayloadLength(type))
+        {
+            state.onCommandSkipped();
+            listener.onMalformed(index, cursor.term(), cursor.payloadLength());
+            return;
+        }
+        switch (type)
+        {
+            case EntryType.COMMAND -> applyCommand();
+            case EntryType.NO_OP -> state.onEntryDone();
+            case EntryType.CONFIGURATION ->
+            {
+                // The rest of the configuration took effect when it was appended.
+                appliedLimits.apply(Configuration.decode(
+                    cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength()), index);
+                state.onEntryDone();
+            }
+            case EntryType.BARE_COMMAND -> applyBareCommand();
+            case EntryType.SESSION_COMMAND -> sessionApplier.applyCommand();
+            case EntryType.SESSION_OPEN, EntryType.NAMED_SESSION_OPEN -> sessionApplier.applyOpen();
+            case EntryType.SESSION_CLOSE -> sessionApplier.applyClose();
+            case EntryType.SESSION_KEEP_ALIVE -> sessionApplier.applyKeepAlive();
+            case EntryType.TIMER -> applyTimers();
+            default -> throw new UnknownEntryTypeException(index, cursor.term(), type);
+        }
+    }
+
+    private static int minPayloadLength(final int type)
+    {
+        return switch (type)
+        {
+            case EntryType.COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
+            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
+            // This entry ended here before it had a limit of messages.
+            case EntryType.SESSION_OPEN -> SessionOpenEntryDecoder.pushRetentionEncodingOffset();
+            case EntryType.NAMED_SESSION_OPEN -> SessionOpenEntryDecoder.BLOCK_LENGTH;
+            case EntryType.SESSION_CLOSE -> SessionCloseEntryDecoder.BLOCK_LENGTH;
+            case EntryType.TIMER -> TimerEntryDecoder.BLOCK_LENGTH;
+            default -> 0;
+        };
+    }
+
+    private void checkToken()
+    {
+        final long token = cursor.token();
+        Invariant.check(Long.compareUnsigned(token, commandToken) > 0,
+            "tokens rise from command to command", token, commandToken);
+        commandToken = token;
+    }
+
+    private void applyCommand()
+    {
+        final int blockLength = CommandEntryDecoder.BLOCK_LENGTH;
+        final int blockOffset = cursor.payloadOffset();
+        commandEntry.wrap(cursor.buffer(), blockOffset, blockLength, CommandEntryDecoder.SCHEMA_VERSION);
+        apply(
+            commandEntry.sessionId(), commandEntry.correlationId(), blockOffset + blockLength,
+            cursor.payloadLength() - blockLength);
+    }
+
+    private void applyTimers()
+    {
+        final int blockLength = TimerEntryDecoder.BLOCK_LENGTH;
+        timerEntry.wrap(cursor.buffer(), cursor.payloadOffset(), blockLength, TimerEntryDecoder.SCHEMA_VERSION);
+        final int limit = timerEntry.timerLimit();
+        int fired = 0;
+        while (fired < limit && timers.earliestNs() <= cursor.clusterTimeNs())
+        {
+            state.applyTimer(timers.removeFirst());
+            fired++;
+        }
+        if (fired == limit && timers.earliestNs() <= cursor.clusterTimeNs())
+        {
+            CoverageMark.MORE_TIMERS_DUE.hit();
+        }
+        timersLeft -= fired;
+        (0 == fired ? CoverageMark.NO_TIMER_DUE : CoverageMark.TIMERS_FIRED).hit();
+        state.onEntryDone();
+        listener.onTimers();
+    }
+
+    /** Its sender is unknown and waits for no reply: session id and correlation id are 0. */
+    private void applyBareCommand()
+    {
+        commandToken = cursor.token();
+        apply(0, 0, cursor.payloadOffset(), cursor.payloadLength());
+    }
+
+    private void apply(final long sessionId, final long correlationId, final int offset, final int length)
+    {
+        state.applyCommand(sessionId, correlationId, null, offset, length);
+        state.onEntryDone();
+        listener.onApplied(state.header, state.reply.content, 0, state.reply.length());
+    }
+
+    /** Creates the exception for a failure in an object of the state machine, such as its snapshot task or loader. */
+    public StateMachineException failure(final String call, final Throwable thrown)
+    {
+        return state.failure(call, thrown);
+    }
+}

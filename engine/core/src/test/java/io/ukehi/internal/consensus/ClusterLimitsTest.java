@@ -1,0 +1,204 @@
+package io.ukehi.internal.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.InMemoryCluster;
+import io.ukehi.internal.raft.Introduction;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the members agree on: node 1 leads three. */
+class ClusterLimitsTest
+{
+    private static final long IDENTITY = 4711;
+    private static final String NO_HEAP_LIMITS = Integer.MAX_VALUE + " " + Long.MAX_VALUE;
+
+    private final SoloRaft solo = new SoloRaft(3);
+
+    private void lead(final long capacity)
+    {
+        solo.config.runId = 77;
+        solo.config.logId = 5;
+        solo.config.newIdentity = IDENTITY;
+        solo.config.stateCapacity = capacity;
+        solo.holding(1).start(new InMemoryCluster());
+    }
+
+    private void introduce(final int fromId, final long runNumber, final long capacity)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, runNumber);
+        introduction.stateCapacity = capacity;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    private long agree()
+    {
+        for (int i = 0; i < 4; i++)
+        {
+            solo.cycle();
+            solo.accept(2, 0, solo.log.lastIndex());
+            solo.cycle();
+        }
+        return solo.raft.configuration().stateLimit();
+    }
+
+    @Test
+    void shouldSetNoLimitBeforeAllMembersKnowOne()
+    {
+        lead(500);
+        introduce(2, 1, 300);
+        final Introduction older = solo.introductionOf(3, 0);
+        older.runId = 0;
+        solo.raft.onIntroduction(3, older);
+        solo.lead();
+        assertEquals(Configuration.NO_STATE_LIMIT, agree());
+        introduce(3, 1, 400);
+        assertEquals(300, agree());
+    }
+
+    @Test
+    void shouldKeepALimitThatAnyMemberHasRoomFor()
+    {
+        lead(500);
+        introduce(2, 1, 300);
+        introduce(3, 1, 400);
+        solo.lead();
+        assertEquals(300, agree());
+        introduce(2, 1, 200);
+        assertEquals(300, agree(), "member 2 is told, the others go on");
+        introduce(2, 1, 450);
+        assertEquals(400, agree(), "all have more");
+    }
+
+    private void leadWithHeap(final int timerCapacity, final long replyCapacity)
+    {
+        solo.config.timerCapacity = timerCapacity;
+        solo.config.replyCapacity = replyCapacity;
+        lead(500);
+    }
+
+    private void introduceHeap(final int fromId, final int timerCapacity, final long replyCapacity)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.timerCapacity = timerCapacity;
+        introduction.replyCapacity = replyCapacity;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    private String agreeOnHeap()
+    {
+        agree();
+        return solo.raft.configuration().timerLimit() + " " + solo.raft.configuration().replyLimit();
+    }
+
+    @Test
+    void shouldWriteWhatOlderMembersReadUntilAllHaveToldTheirHeap()
+    {
+        leadWithHeap(50, 5000);
+        introduceHeap(2, 30, 6000);
+        solo.lead();
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap(), "member 3 is silent");
+        introduceHeap(3, 0, 0);
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap(), "member 3 is older");
+        assertEquals(3, solo.raft.configuration().toBytes()[0]);
+        introduceHeap(3, 40, 4000);
+        assertEquals("30 4000", agreeOnHeap());
+        introduceHeap(3, 0, 0);
+        assertEquals("30 4000", agreeOnHeap(), "an older member does not lift the limits");
+    }
+
+    @Test
+    void shouldSetNoHeapLimitsInTheFirstEntryWhenAMemberIsSilent()
+    {
+        solo.config.newIdentity = IDENTITY;
+        solo.config.timerCapacity = 50;
+        solo.start(new InMemoryCluster());
+        introduceHeap(2, 30, 6000);
+        solo.lead();
+        assertEquals(NO_HEAP_LIMITS, agreeOnHeap());
+        assertEquals(IDENTITY, solo.raft.configuration().identity());
+    }
+
+    @Test
+    void shouldRaiseAHeapLimitWhenAllHaveMoreAndLowerItWhenNobodyHasAsMuch()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(60, 3000);
+        leadWithHeap(50, 5000);
+        introduceHeap(2, 60, 3000);
+        introduceHeap(3, 40, 4000);
+        solo.lead();
+        assertEquals("60 3000", agreeOnHeap());
+        introduceHeap(2, 45, 6000);
+        assertEquals("40 4000", agreeOnHeap());
+    }
+
+    @Test
+    void shouldTellAMemberOnceThatItHasLessHeapThanWasAgreed()
+    {
+        solo.config.configuration = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withHeapLimits(60, 3000);
+        leadWithHeap(59, 2999);
+        introduceHeap(2, 60, 3000);
+        introduceHeap(3, 60, 3000);
+        solo.lead();
+        agree();
+        assertEquals(
+            List.of("room for 59 of 60 timers", "room for 2999 of 3000 bytes of replies"),
+            solo.operator.heard.stream().filter(text -> text.startsWith("room")).toList());
+    }
+
+    private void introduceProgram(final int fromId, final long runNumber, final int rulesVersion)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, runNumber);
+        introduction.rulesVersion = rulesVersion;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    @Test
+    void shouldRaiseTheRulesWhenAllMembersKnowThemAndNeverLowerThem()
+    {
+        solo.config.rulesVersion = 5;
+        lead(500);
+        introduceProgram(2, 1, 4);
+        solo.lead();
+        agree();
+        assertEquals(0, solo.raft.configuration().rulesVersion(), "nothing is known of member 3");
+        introduceProgram(3, 1, 3);
+        agree();
+        assertEquals(3, solo.raft.configuration().rulesVersion());
+        introduceProgram(3, 1, 2);
+        agree();
+        assertEquals(3, solo.raft.configuration().rulesVersion());
+        introduceProgram(3, 1, 9);
+        agree();
+        assertEquals(4, solo.raft.configuration().rulesVersion());
+    }
+
+    @Test
+    void shouldTellAMemberThatHasLessMemoryThanWasAgreed()
+    {
+        final Configuration agreed = Configuration.ofVoters(1, 2, 3).withIdentity(IDENTITY).withStateLimit(300);
+        solo.config.stateCapacity = 299;
+        solo.config.configuration = agreed;
+        solo.holding(1).start(new InMemoryCluster());
+        assertEquals(List.of("room for 299 of 300"), solo.operator.heard);
+    }
+
+    @Test
+    void shouldReportMembersThatTakeCommandsOfOtherLengthsOnce()
+    {
+        solo.config.runId = 77;
+        solo.config.maxCommandLength = 100;
+        solo.start(new InMemoryCluster());
+        final Introduction introduction = solo.introductionOf(2, 1);
+        introduction.maxCommandLength = 100;
+        solo.raft.onIntroduction(2, introduction);
+        assertEquals(List.of(), solo.operator.heard);
+        assertEquals(100, solo.raft.maxCommandLength());
+        introduction.maxCommandLength = 50;
+        solo.raft.onIntroduction(2, introduction);
+        solo.raft.onIntroduction(2, introduction);
+        assertEquals(List.of("commands of 2 up to 50, not 100"), solo.operator.heard);
+        assertEquals(50, solo.raft.maxCommandLength());
+    }
+}

@@ -1,0 +1,173 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.storage.StorageFile;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A file of a {@link SimDisk} opened by somebody: to be read it stands on the page cache, to be written on a copy. */
+final class SimDiskHandle implements StorageFile
+{
+    private final SimDisk disk;
+    private final String name;
+    private final SimDiskFile file;
+    private final Storage.Mapping mapping;
+    private final byte[] memory;
+    private final UnsafeBuffer buffer;
+    /** Up to here its memory holds nothing of what it held in another life. */
+    private int clearedTo;
+    /** Behind it the file holds what it held in another life. */
+    private int reachedTo;
+    private boolean isClosed;
+
+    SimDiskHandle(final SimDisk disk, final String name, final SimDiskFile file, final Storage.Mapping mapping)
+    {
+        this.disk = disk;
+        this.name = name;
+        this.file = file;
+        this.mapping = mapping;
+        this.memory = Storage.Mapping.READ_ONLY == mapping ? disk.read(name, file) : file.contents();
+        this.buffer = new UnsafeBuffer(memory);
+        this.clearedTo = memory.length;
+        this.reachedTo = memory.length;
+    }
+
+    /** One that has to be allocated anew, though its room is there. */
+    static SimDiskHandle recycled(
+        final SimDisk disk, final String name, final SimDiskFile file, final Storage.Mapping mapping)
+    {
+        final SimDiskHandle handle = new SimDiskHandle(disk, name, file, mapping);
+        handle.clearedTo = 0;
+        handle.reachedTo = Storage.Mapping.STAGED_UNSYNCED == mapping ? handle.memory.length : 0;
+        return handle;
+    }
+
+    @Override
+    public String name()
+    {
+        return name;
+    }
+
+    @Override
+    public int length()
+    {
+        return memory.length;
+    }
+
+    @Override
+    public UnsafeBuffer buffer()
+    {
+        return buffer;
+    }
+
+    @Override
+    public int allocate(final int maxBytes)
+    {
+        checkOpen();
+        if (clearedTo < memory.length)
+        {
+            return clear(maxBytes);
+        }
+        final int begin = file.allocated();
+        final int end = (int)Math.min(memory.length, (long)begin + maxBytes);
+        if (begin < end)
+        {
+            disk.before(SimDiskFaults.Operation.ALLOCATE, name, file);
+            disk.checkRoom(name, end - begin);
+            file.allocated(end);
+            // Where nobody asks for it, too: a file that has lost its length is taken for damaged, and refused.
+            disk.before(SimDiskFaults.Operation.FSYNC, name, file);
+            file.fsync();
+        }
+        return memory.length - end;
+    }
+
+    /** As production does: where files are forced as they are filled, they hold what they held until that is done. */
+    private int clear(final int maxBytes)
+    {
+        final int length = Math.min(maxBytes, memory.length - clearedTo);
+        final boolean isLost = disk.before(SimDiskFaults.Operation.ALLOCATE, name, file);
+        if (Storage.Mapping.STAGED_UNSYNCED == mapping)
+        {
+            file.write(new byte[clearedTo + length], clearedTo, length, isLost);
+        }
+        Arrays.fill(memory, clearedTo, clearedTo + length, (byte)0);
+        clearedTo += length;
+        return memory.length - clearedTo;
+    }
+
+    @Override
+    public void write(final int offset, final int length)
+    {
+        Invariant.check(offset >= 0 && length >= 0 && offset + length <= Math.min(file.allocated(), clearedTo),
+            "what is written is allocated", offset, length);
+        put(memory, offset, length);
+    }
+
+    @Override
+    public void write(final int offset, final byte[] source, final int fromOffset, final int length)
+    {
+        Invariant.check(Storage.Mapping.PRIVATE == mapping, "what takes no room is mapped privately");
+        System.arraycopy(source, fromOffset, memory, offset, length);
+        put(memory, offset, length);
+    }
+
+    @Override
+    public void writeAhead(final int offset, final ByteBuffer source)
+    {
+        final int length = source.remaining();
+        Invariant.check(offset + length <= Math.min(file.allocated(), clearedTo), "what is written is allocated");
+        final byte[] bytes = new byte[offset + length];
+        source.get(bytes, offset, length);
+        put(bytes, offset, length);
+    }
+
+    /** @param bytes with the same offsets as the file. */
+    private void put(final byte[] bytes, final int offset, final int length)
+    {
+        checkOpen();
+        Invariant.check(Storage.Mapping.READ_ONLY != mapping, "a file mapped for writing");
+        final boolean isLost = disk.before(SimDiskFaults.Operation.WRITE, name, file);
+        if (offset + length > file.allocated())
+        {
+            disk.checkRoom(name, offset + length - file.allocated());
+            file.allocated(offset + length);
+        }
+        file.write(bytes, offset, length, isLost);
+        reachedTo = Math.max(reachedTo, offset + length);
+    }
+
+    @Override
+    public void clearRest()
+    {
+        if (reachedTo < memory.length)
+        {
+            write(reachedTo, memory.length - reachedTo);
+        }
+    }
+
+    @Override
+    public void fsync()
+    {
+        checkOpen();
+        disk.before(SimDiskFaults.Operation.FSYNC, name, file);
+        file.fsync();
+    }
+
+    private void checkOpen()
+    {
+        Invariant.check(!isClosed, "a file that is open");
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            buffer.wrap(0, 0);
+        }
+    }
+}

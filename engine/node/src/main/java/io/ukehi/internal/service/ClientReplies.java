@@ -1,0 +1,155 @@
+package io.ukehi.internal.service;
+
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.timing.Stage;
+import io.ukehi.internal.transport.ClientFrontend;
+import io.ukehi.raft.Role;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Tells clients what happens in the replica: who leads, and how their commands, queries and sessions have ended. A node
+ * and the simulator each extend it with what else they must know. Duty-cycle thread.
+ */
+public abstract class ClientReplies implements ReplicaListener
+{
+    private final Supplier<ClientFrontend> frontend;
+    private Role role = Role.FOLLOWER;
+
+    /** @param frontend gives the present one, which is another after the media driver was replaced. */
+    public ClientReplies(final Supplier<ClientFrontend> frontend)
+    {
+        this.frontend = frontend;
+    }
+
+    /** The replica that calls this listener. The constructor cannot take it, because the replica's takes this. */
+    protected abstract Replica replica();
+
+    @Override
+    public void onRecovered()
+    {
+        frontend.get().onLeader(replica().raft().term(), RaftListener.NO_LEADER, false, false);
+    }
+
+    @Override
+    public void onRoleChange(final Role newRole, final long term, final int leaderId)
+    {
+        role = newRole;
+        frontend.get().onLeader(term, leaderId, Role.LEADER == newRole, false);
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header,
+        final DirectBuffer reply,
+        final int offset,
+        final int length,
+        final boolean isProposedHere)
+    {
+        // This leader also answers commands of the one before, if their client is connected here now.
+        if (header.sessionId() > 0 && (isProposedHere || Role.LEADER == role))
+        {
+            Stage.APPLY.mark(header.index());
+            frontend.get().reply(
+                header.clientId(), header.correlationId(), ReplyCode.COMMITTED, header.index(), header.fencingToken(),
+                reply, offset, length);
+        }
+    }
+
+    @Override
+    public void onQuery(
+        final long clientId,
+        final long correlationId,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+        frontend.get().queryReply(clientId, correlationId, code, index, reply, offset, length);
+    }
+
+    @Override
+    public boolean hasRoomForAnswer(final long clientId, final int length)
+    {
+        return frontend.get().hasRoomForAnswer(clientId, length);
+    }
+
+    @Override
+    public void onQueryHeld(
+        final long clientId,
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        frontend.get().hold(clientId, correlationId, consistency, buffer, offset, length);
+    }
+
+    @Override
+    public void onSessionOpened(final long clientId, final SessionState session)
+    {
+        if (Role.LEADER == role)
+        {
+            if (null == session)
+            {
+                frontend.get().sessionOpened(clientId, 0, 0, ConnectCode.SESSION_LIMIT, 0);
+            }
+            else
+            {
+                frontend.get().sessionOpened(
+                    clientId, session.id(), session.replyLimit(), ConnectCode.OK, session.timeoutNs());
+            }
+        }
+    }
+
+    @Override
+    public void onSessionClosed(final SessionState session, final boolean isExpired)
+    {
+        if (Role.LEADER == role && isExpired)
+        {
+            frontend.get().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
+        }
+    }
+
+    @Override
+    public void onShutOut(final SessionState session)
+    {
+        if (Role.LEADER == role)
+        {
+            // Index and token tell the client which replies and messages it can still fetch.
+            frontend.get().reply(session.clientId(), 0, ReplyCode.SESSION_LOST, session.lastSequence() + 1,
+                replica().pushes().lastOfSession(session.id()), session.replyBuffer(), 0, 0);
+        }
+    }
+
+    @Override
+    public void onRepeated(final SessionState session, final long sequence)
+    {
+        if (Role.LEADER == role)
+        {
+            frontend.get().reply(
+                session.clientId(), sequence, ReplyCode.COMMITTED, session.replyIndex(sequence),
+                session.replyToken(sequence), session.replyBuffer(), session.replyOffset(sequence),
+                session.replyLength(sequence));
+        }
+    }
+
+    @Override
+    public void onNotTaken(final SessionState session, final long sequence)
+    {
+        if (Role.LEADER == role)
+        {
+            frontend.get().reject(session.clientId(), sequence, ReplyCode.REJECTED_BACK_PRESSURED);
+        }
+    }
+}

@@ -1,0 +1,296 @@
+package io.ukehi.internal.service;
+
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.ClientPresence;
+import io.ukehi.internal.replica.LogSource;
+import io.ukehi.internal.replica.PushSource;
+import io.ukehi.internal.replica.ReadRate;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.timing.Stage;
+import io.ukehi.internal.transport.ClientFrontend;
+import io.ukehi.internal.transport.ClientHandler;
+import io.ukehi.internal.transport.ClientRequest;
+import io.ukehi.internal.transport.KeptReply;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.ClientIdentity;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Passes the requests of clients to the replica, and sends what they have subscribed to. {@link ClientReplies} sends
+ * the replies. A duty cycle calls {@link #poll}, {@link #keepSessions}, {@link Replica#doWork} and {@link #doWork}.
+ */
+public final class ClientService implements ClientHandler
+{
+    /** Carries out the requests of operators. */
+    public interface Admin
+    {
+        /** Calls {@code answer} once with the result and a text for people, now or later. */
+        void ask(AdminOperation operation, int targetId, String member, BiConsumer<AdminCode, String> answer);
+    }
+
+    private static final int FRAGMENT_LIMIT = 256;
+
+    /** Members of another cluster are rare, so they are not counted in every cycle. */
+    private static final long COUNT_INTERVAL_NS = 100_000_000L;
+
+    /** What is read from files for subscribers. It takes about 5 percent of a core. */
+    private static final long READ_BYTES_PER_SECOND = 7 * 1024 * 1024;
+
+    private final Replica replica;
+    private final Supplier<ClientFrontend> frontend;
+    private final Admin admin;
+    private final LongSupplier errorCount;
+    private final ClientPresence presence;
+    private final Streams streams;
+    private final KeptReply kept = new KeptReply();
+    private long refusedCount;
+    private long countedNs;
+
+    /**
+     * @param frontend gives the present one, which is another after the media driver was replaced.
+     * @param pool    lends the heap for long commands and messages that subscribers get.
+     */
+    public ClientService(
+        final Replica replica,
+        final Supplier<ClientFrontend> frontend,
+        final BufferPool pool,
+        final Admin admin,
+        final LongSupplier errorCount)
+    {
+        this.replica = replica;
+        this.frontend = frontend;
+        this.admin = admin;
+        this.errorCount = errorCount;
+        this.presence = new FrontendPresence(frontend);
+        final ReadRate rate = new ReadRate(READ_BYTES_PER_SECOND);
+        this.streams = new Streams(new FrontendSink(frontend), pool)
+            .source(SourceKind.LOG, new LogSource(replica, rate))
+            .source(SourceKind.SNAPSHOT, new BackupStream(replica, rate))
+            .source(SourceKind.PUSH, new PushSource(replica));
+    }
+
+    /** Tells the gateway what clients must know of the cluster, and reads their messages. Returns work done. */
+    public int poll(final long nowNs)
+    {
+        final Raft raft = replica.raft();
+        final ClientFrontend present = frontend.get();
+        present.onCluster(raft.clusterIdentity(), raft.membersToBegin());
+        present.maxCommandLength(raft.maxCommandLength());
+        if (Math.abs(nowNs - countedNs) >= COUNT_INTERVAL_NS)
+        {
+            countedNs = nowNs;
+            present.foreignMembers(raft.foreignMemberCount());
+        }
+        return present.poll(this, FRAGMENT_LIMIT);
+    }
+
+    /** Keeps the sessions of connected clients alive, and lets the others expire. Returns work done. */
+    public int keepSessions(final long nowNs)
+    {
+        return replica.gate().doWork(nowNs, presence);
+    }
+
+    /** Sends what clients have subscribed to, and the replies of this cycle. Returns work done. */
+    public int doWork(final long nowNs)
+    {
+        return streams.doWork(nowNs) + frontend.get().doWork(nowNs);
+    }
+
+    /** Whether a subscriber waits for something that the node has not sent yet, though the client would take it. */
+    public boolean isStreaming()
+    {
+        return streams.isHeldUp();
+    }
+
+    /** Commands that no correct client sends. */
+    public long refusedCount()
+    {
+        return refusedCount;
+    }
+
+    /** What a member is besides recovering or stopped. */
+    public static NodeRole roleOf(final Raft raft)
+    {
+        return switch (raft.role())
+        {
+            case FOLLOWER -> DoubtStore.NO_DOUBT == raft.doubtfulTo() ? NodeRole.FOLLOWER : NodeRole.DOUBTFUL;
+            case PRE_CANDIDATE -> NodeRole.PRE_CANDIDATE;
+            case CANDIDATE -> NodeRole.CANDIDATE;
+            case LEADER -> NodeRole.LEADER;
+        };
+    }
+
+    /** The leader of a cluster that begins has lost nothing, but its doubt ends only with its first entry. */
+    public static long doubtOf(final Replica replica)
+    {
+        return Role.LEADER == replica.raft().role() && 0 == replica.log().lastIndex() ?
+            DoubtStore.NO_DOUBT : replica.raft().doubtfulTo();
+    }
+
+    @Override
+    public ReplyCode onCommand(final ClientRequest command)
+    {
+        final boolean isMarked = Stage.isOn() && Stage.isMarked(replica.log().lastIndex() + 1);
+        final long ingressNs = isMarked ? Stage.nowNs() : 0;
+        final long result = replica.gate().propose(
+            command.clientId, command.buffer, command.offset, command.length);
+        if (isMarked && result > 0)
+        {
+            Stage.begin(result, ingressNs);
+        }
+        return result >= 0 ? null : refusalOf(result);
+    }
+
+    private ReplyCode refusalOf(final long result)
+    {
+        return switch (Refusal.of(result))
+        {
+            case BACK_PRESSURED -> COMMAND_LATER;
+            case NOT_LEADER -> ReplyCode.REJECTED_NOT_LEADER;
+            case RECOVERING -> ReplyCode.REJECTED_RECOVERING;
+            case NO_SESSION -> ReplyCode.SESSION_LOST;
+            case OUT_OF_ORDER -> ReplyCode.REJECTED_OUT_OF_ORDER;
+            case SESSION_BUSY -> ReplyCode.REJECTED_BACK_PRESSURED;
+            case STORAGE_FULL -> ReplyCode.REJECTED_STORAGE;
+            case FORGED, MALFORMED ->
+            {
+                refusedCount++;
+                yield null;
+            }
+            default -> throw new IllegalStateException("no command is refused as " + Refusal.of(result));
+        };
+    }
+
+    @Override
+    public ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
+    {
+        final long result = replica.gate().open(clientId, identity);
+        if (result >= 0)
+        {
+            return null;
+        }
+        return switch (Refusal.of(result))
+        {
+            case SESSION_LIMIT -> ConnectCode.SESSION_LIMIT;
+            case RECOVERING -> ConnectCode.RECOVERING;
+            case NOT_LEADER -> ConnectCode.REDIRECT;
+            // A full disk may have room later.
+            case BACK_PRESSURED, STORAGE_FULL -> SESSION_LATER;
+            default -> throw new IllegalStateException("no session is refused as " + Refusal.of(result));
+        };
+    }
+
+    @Override
+    public ClientIdentity sessionOwner(final long clientId)
+    {
+        return replica.gate().ownerOf(clientId);
+    }
+
+    @Override
+    public void onCloseSession(final long clientId)
+    {
+        // If the request cannot be accepted now, the session expires later.
+        replica.gate().close(clientId);
+        streams.onClosed(clientId);
+    }
+
+    @Override
+    public void onSubscribe(final ClientRequest request)
+    {
+        streams.onSubscribe(
+            request.clientId, request.correlationId, request.source, request.position, request.credit, request.buffer,
+            request.offset, request.length);
+    }
+
+    @Override
+    public QueryCode onQuery(final ClientRequest query)
+    {
+        return replica.query(
+            query.clientId, query.correlationId, query.consistency, query.maxLagNs, query.buffer, query.offset,
+            query.length);
+    }
+
+    @Override
+    public void onRoomForAnswer(
+        final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
+    {
+        replica.answer(clientId, correlationId, consistency, query);
+    }
+
+    @Override
+    public KeptReply keptReply(final long clientId, final long sequence)
+    {
+        final SessionState session = replica.sessions().ofClient(clientId);
+        if (null == session || !session.hasReply(sequence))
+        {
+            return null;
+        }
+        kept.index = session.replyIndex(sequence);
+        kept.token = session.replyToken(sequence);
+        kept.buffer = session.replyBuffer();
+        kept.offset = session.replyOffset(sequence);
+        kept.length = session.replyLength(sequence);
+        return kept;
+    }
+
+    @Override
+    public boolean onConfirm(final long clientId, final long sessionId, final long firstUnanswered)
+    {
+        return replica.gate().confirm(clientId, sessionId, firstUnanswered);
+    }
+
+    @Override
+    public void onAdmin(final ClientRequest request)
+    {
+        final long clientId = request.clientId;
+        final long correlationId = request.correlationId;
+        admin.ask(request.operation, request.targetId, request.member, (code, text) ->
+            frontend.get().adminReply(clientId, correlationId, code, text));
+    }
+
+    @Override
+    public void onStatus(final StatusReplyEncoder status)
+    {
+        final Raft raft = replica.raft();
+        final RaftLog log = replica.log();
+        status.term(raft.term())
+            .leaderId(raft.leaderId())
+            .role(replica.isRecovering() ? NodeRole.RECOVERING : roleOf(raft))
+            .firstIndex(log.firstIndex())
+            .lastIndex(log.lastIndex())
+            .durableIndex(log.durableIndex())
+            .commitIndex(raft.commitIndex())
+            .appliedIndex(replica.appliedIndex())
+            .stateDigest(replica.stateDigest())
+            .electionCount(raft.electionCount())
+            .errorCount(errorCount.getAsLong())
+            .doubtfulTo(doubtOf(replica))
+            .snapshotIndex(replica.snapshotIndex())
+            .snapshotTakenBytes(replica.snapshotTakenBytes())
+            .snapshotSentPercent(raft.snapshotSentPercent())
+            .snapshotReceivedPercent(replica.snapshotReceivedPercent())
+            .snapshotLoadedPercent(replica.snapshotLoadedPercent())
+            .stateSize(replica.stateSize())
+            .stateLimit(replica.stateLimit())
+            .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
+    }
+}

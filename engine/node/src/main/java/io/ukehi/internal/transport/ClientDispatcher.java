@@ -1,0 +1,300 @@
+package io.ukehi.internal.transport;
+
+import io.aeron.CommonContext;
+import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.CommandRecordEncoder;
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.aeron.Caller;
+import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.statemachine.ClientIdentity;
+import io.ukehi.statemachine.ClientIdentity.Role;
+import org.agrona.DirectBuffer;
+
+/**
+ * Takes the messages that clients send to a {@link ClientFrontend}. It checks the sender's rights, finds its
+ * connection, and passes the request to the {@link ClientHandler}. A request for which the member has no room stays in
+ * the client's stream. Belongs to the duty-cycle thread.
+ */
+final class ClientDispatcher implements MessageAssembler.Receiver
+{
+    private static final int IDS_LENGTH =
+        CommandRecordEncoder.BLOCK_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset();
+
+    private final ClientFrontend frontend;
+    private final FrontendPort port;
+    private final ClientFrontendConfig config;
+    private final ClientConnections connections;
+    private final ClientResponders responders;
+    private final DropCounters drops;
+    private final ClientAdapter adapter;
+    private final ClientHandler notBegun;
+    /** Null with security off. */
+    private final DriverSecurity security;
+
+    /** Who has sent the present message; null with security off. */
+    private Caller caller;
+    /** Receives the requests; null before the first poll. */
+    ClientHandler handler;
+    /** The longest accepted command in bytes. */
+    int maxCommandLength;
+
+    ClientDispatcher(
+        final ClientFrontend frontend,
+        final FrontendPort port,
+        final ClientFrontendConfig config,
+        final ClientConnections connections,
+        final ClientResponders responders,
+        final DropCounters drops,
+        final DriverSecurity security)
+    {
+        this.frontend = frontend;
+        this.port = port;
+        this.config = config;
+        this.connections = connections;
+        this.responders = responders;
+        this.drops = drops;
+        this.security = security;
+        adapter = new ClientAdapter(config.clusterId, config.groupId, drops);
+        notBegun = new NotBegunHandler(frontend);
+        maxCommandLength = config.maxCommandLength;
+    }
+
+    @Override
+    public boolean onMessage(
+        final int connection, final DirectBuffer buffer, final int offset, final int length, final boolean isAgain)
+    {
+        final ClientRequest request = adapter.read(buffer, offset, length, isAgain);
+        return null == request || dispatch(request);
+    }
+
+    @Override
+    public void onUnfinished(final int connection, final DirectBuffer head)
+    {
+        final ClientRequest request = adapter.readHead(head);
+        final ClientConnection client = null == request ? null : senderOf(request);
+        if (null != client)
+        {
+            client.isKeptWaiting = true;
+        }
+    }
+
+    @Override
+    public boolean onNotKept(final DirectBuffer head, final boolean isTooLong)
+    {
+        final ClientRequest request = adapter.readHead(head);
+        if (null == request)
+        {
+            drops.increment(DropReason.MALFORMED);
+            return true;
+        }
+        final ClientConnection client = senderOf(request);
+        if (null != client && ClientRequest.Type.COMMAND == request.type)
+        {
+            client.waitingSequence = 0;
+            frontend.reject(request.clientId, request.correlationId,
+                isTooLong ? ReplyCode.REJECTED_TOO_LARGE : ReplyCode.REJECTED_BACK_PRESSURED);
+            return true;
+        }
+        return null == client || refuseQuery(
+            client, request, isTooLong ? QueryCode.REJECTED_TOO_LARGE : QueryCode.REJECTED_BACK_PRESSURED);
+    }
+
+    /** Returns false if the same message must be offered again. */
+    private boolean dispatch(final ClientRequest request)
+    {
+        final ClientConnection client = senderOf(request);
+        if (null == client)
+        {
+            return true;
+        }
+        final ClientHandler to = connections.isHeldBack(client) ? notBegun : handler;
+        final boolean isTaken = ClientRequest.Type.COMMAND == request.type ?
+            onCommands(client, to, request) : onRequest(client, to, request);
+        client.isKeptWaiting |= !isTaken;
+        client.isHeld = !isTaken;
+        return isTaken;
+    }
+
+    private boolean onCommands(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    {
+        while (!client.isClosed && adapter.nextCommand())
+        {
+            if (request.correlationId >= client.waitingSequence)
+            {
+                final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
+                    ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
+                client.waitingSequence = ClientHandler.COMMAND_LATER == code ? request.correlationId : 0;
+                if (ClientHandler.COMMAND_LATER == code)
+                {
+                    return false;
+                }
+                if (null == code)
+                {
+                    client.onTaken();
+                }
+                else
+                {
+                    frontend.reject(request.clientId, request.correlationId, code);
+                }
+            }
+        }
+        client.waitingSequence = 0;
+        return true;
+    }
+
+    /** The connection of a request; null if it needs none and was handled here, or if it has none or is not allowed. */
+    private ClientConnection senderOf(final ClientRequest request)
+    {
+        caller = port.caller();
+        if (null != security && !isAllowed(request))
+        {
+            drops.increment(DropReason.NOT_ALLOWED);
+            return null;
+        }
+        if (ClientRequest.Type.CONNECT == request.type || ClientRequest.Type.STATUS == request.type)
+        {
+            onStranger(request);
+            return null;
+        }
+        final ClientConnection client = connections.get(request.clientId);
+        if (null == client)
+        {
+            drops.increment(DropReason.UNKNOWN_SESSION);
+            return null;
+        }
+        connections.onHeard(client);
+        return client;
+    }
+
+    /** Whether the caller has the role for a request, and its client id is not another's. */
+    private boolean isAllowed(final ClientRequest request)
+    {
+        final ClientConnection client = connections.ofOwner(request.clientId, handler);
+        if (null == caller || !caller.mayActFor(handler.sessionOwner(request.clientId)) ||
+            null != client && !caller.mayActFor(client.owner))
+        {
+            return false;
+        }
+        final Role needed = switch (request.type)
+        {
+            case CONNECT, STATUS, QUERY, SUBSCRIBE, KEEP_ALIVE, CLOSE -> Role.READ;
+            case OPEN_SESSION, COMMAND, CONFIRM -> Role.WRITE;
+            case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
+        };
+        if (caller.may(needed))
+        {
+            return true;
+        }
+        security.onForbidden(caller.identity(), needed);
+        if (ClientRequest.Type.ADMIN == request.type)
+        {
+            frontend.adminReply(request.clientId, request.correlationId, AdminCode.INVALID,
+                "this needs the role admin, and the client has the role " + caller.identity().role() +
+                ", by its certificate or the member's file roles");
+        }
+        return false;
+    }
+
+    private boolean onRequest(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    {
+        switch (request.type)
+        {
+            case QUERY ->
+            {
+                return onQuery(client, to, request);
+            }
+            case CONFIRM ->
+            {
+                return to.onConfirm(request.clientId, request.sessionId, request.correlationId);
+            }
+            case ADMIN -> to.onAdmin(request);
+            case SUBSCRIBE -> to.onSubscribe(request);
+            case OPEN_SESSION ->
+            {
+                // While plain is allowed there may be older members, whose sessions would differ by the name.
+                final ConnectCode code = to.onOpenSession(
+                    request.clientId, null == caller || security.isPlainAllowed() ? null : caller.identity());
+                if (ClientHandler.SESSION_LATER == code)
+                {
+                    return false;
+                }
+                if (null != code)
+                {
+                    frontend.sessionOpened(request.clientId, 0, 0, code, 0);
+                }
+            }
+            case CLOSE ->
+            {
+                handler.onCloseSession(request.clientId);
+                connections.remove(client);
+            }
+            default ->
+            {
+                client.outbox.owe(ClientOutbox.KEEP_ALIVE);
+                connections.markBusy(client);
+            }
+        }
+        return true;
+    }
+
+    private boolean onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)
+    {
+        final QueryCode code = client.hasRoomForQuery() ? to.onQuery(query) : QueryCode.REJECTED_BACK_PRESSURED;
+        if (QueryCode.ANSWERED == code)
+        {
+            client.onQuery(query.version);
+            return true;
+        }
+        return QueryCode.REJECTED_BACK_PRESSURED != code && refuseQuery(client, query, code);
+    }
+
+    /** A refusal may have to wait in the outbox, so it counts as a query. Returns false if there is no room for it. */
+    private boolean refuseQuery(final ClientConnection client, final ClientRequest query, final QueryCode code)
+    {
+        if (!client.hasRoomForQuery())
+        {
+            return false;
+        }
+        client.onQuery(query.version);
+        frontend.queryReply(query.clientId, query.correlationId, code, 0, ClientFrontend.NOTHING, 0, 0);
+        return true;
+    }
+
+    /** Handles a message that names the channel for its answer, because its client may have no connection. */
+    private void onStranger(final ClientRequest request)
+    {
+        final String channel = forCaller(ClientResponseChannel.accept(
+            request.channel, request.streamId, config.ingressStreamId, config.terms.least()));
+        final ClientIdentity identity = null == caller ? null : caller.identity();
+        if (null == channel)
+        {
+            drops.increment(DropReason.REFUSED_CHANNEL);
+        }
+        else if (ClientRequest.Type.STATUS == request.type)
+        {
+            responders.onStatusRequest(handler, request.clientId, request.correlationId, channel, request.streamId);
+        }
+        else if (!connections.hasPlaceFor(request.clientId, identity) || !connections.connect(
+            request, ClientResponseChannel.withTerms(channel, config.responseTermLength(request.takesParts)), identity))
+        {
+            connections.onRefused();
+            responders.onSessionLimit(request.clientId, request.correlationId, channel, request.streamId);
+        }
+    }
+
+    /** The channel on which only the caller can read answers; null if there is none. */
+    private String forCaller(final String channel)
+    {
+        if (null == caller || null == channel)
+        {
+            return channel;
+        }
+        return channel.startsWith(CommonContext.IPC_CHANNEL) && Caller.LOCAL != caller && Caller.PLAIN != caller ?
+            null : caller.answerChannel(channel);
+    }
+}

@@ -1,0 +1,372 @@
+package io.ukehi.internal.transport;
+
+import io.ukehi.codecs.client.ConnectCode;
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.connection.MessageSender;
+import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.thread.CompiledApart;
+import io.ukehi.internal.timing.Stage;
+import java.util.function.ToIntFunction;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Sends a member's messages to one client, and holds them back while the connection is full.
+ * <p>
+ * Replies of one cycle are gathered into as few messages as possible. What cannot be sent goes to the {@link
+ * ClientBacklog}. Messages about the present state (ConnectReply, Redirect, Members, KeepAlive) are flags, and are
+ * encoded when they can be sent, so a client that reads late gets the state at that time. Belongs to the duty-cycle
+ * thread.
+ */
+final class ClientOutbox
+{
+    static final int CONNECT_REPLY = 1;
+    static final int REDIRECT = 2;
+    static final int KEEP_ALIVE = 4;
+    static final int MEMBERS = 8;
+
+    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+
+    long connectCorrelationId;
+    /** Accepted queries that the client has no answer to. */
+    int queryCount;
+
+    private final long clientId;
+    private final ClientMessageEncoder encoder;
+    private final BufferPool pool;
+    private final ClientBacklog backlog;
+    private final ReplyStages stages = Stage.isOn() ? new ReplyStages() : null;
+    private final UnsafeBuffer heldQuery = new UnsafeBuffer(0, 0);
+    private final CompiledApart commitGathered = new CompiledApart(nowNs -> commitGathered());
+    private MessageSender sender;
+    private int due;
+    /** The Reply to which more replies may be added; null if there is none. */
+    private MutableDirectBuffer gathered;
+    private int gatheredLength;
+    /** Which command or query the latest long message answers. */
+    private long longMessageId;
+    private boolean isLongMessageReply;
+    private boolean areQueriesFirst;
+
+    ClientOutbox(
+        final long clientId,
+        final Outlet outlet,
+        final ClientMessageEncoder encoder,
+        final BufferPool pool,
+        final ClientBacklog.QueryRoom queryRoom)
+    {
+        this.clientId = clientId;
+        this.encoder = encoder;
+        this.pool = pool;
+        backlog = new ClientBacklog(queryRoom);
+        sender = new MessageSender(outlet, pool, this::onDropped);
+    }
+
+    MessageSender sender()
+    {
+        return sender;
+    }
+
+    /** The client has a new response channel. It sends its commands again, and gives up its queries. */
+    void moveTo(final Outlet outlet)
+    {
+        dropMessage();
+        sender = new MessageSender(outlet, pool, this::onDropped);
+    }
+
+    private void dropMessage()
+    {
+        gathered = null;
+        sender.drop();
+        sender.rest();
+    }
+
+    /** Other clients needed the buffer of a long message, which this client has hardly read. */
+    private void onDropped()
+    {
+        // The next long message must wait until a short one has shown that the client reads again.
+        due |= KEEP_ALIVE;
+        if (isLongMessageReply)
+        {
+            backlog.owe(longMessageId);
+        }
+        else
+        {
+            queryCount++;
+            backlog.refuse(longMessageId, QueryCode.REJECTED_BACK_PRESSURED);
+        }
+    }
+
+    void owe(final int flags)
+    {
+        due |= flags;
+    }
+
+    boolean owes(final int flag)
+    {
+        return 0 != (due & flag);
+    }
+
+    boolean hasWork()
+    {
+        return 0 != due || null != gathered || !sender.isIdle() || !backlog.isEmpty();
+    }
+
+    /** Whether another message can be sent. A client ignores a stream until it has had a ConnectReply from it. */
+    private boolean isFree()
+    {
+        sendGathered();
+        return sender.isIdle() && !owes(CONNECT_REPLY);
+    }
+
+    /** As {@link ClientFrontend#reply}. */
+    void reply(
+        final long sequence,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer payload,
+        final int offset,
+        final int length)
+    {
+        if (ReplyCode.COMMITTED == code && isLongMessageReply && sequence == longMessageId && sender.isSendingLong())
+        {
+            // The client has sent its command again, because this very reply takes long to arrive.
+            return;
+        }
+        if (backlog.owesReplies() || !gather(sequence, code, index, token, payload, offset, length))
+        {
+            if (ReplyCode.COMMITTED == code)
+            {
+                backlog.owe(sequence);
+            }
+            else
+            {
+                backlog.refuse(sequence, code, index, token);
+            }
+        }
+    }
+
+    /** Returns false if there is no room for the reply. */
+    private boolean gather(
+        final long sequence,
+        final ReplyCode code,
+        final long index,
+        final long token,
+        final DirectBuffer payload,
+        final int offset,
+        final int length)
+    {
+        final int recordLength = ClientMessageEncoder.replyRecordLength(length);
+        final int datagramLength = Math.min(sender.outlet().maxPayloadLength(), MessageSender.SHORT_LENGTH);
+        if (null == gathered || gatheredLength + recordLength > datagramLength)
+        {
+            gathered = isFree() ? sender.claim(ClientMessageEncoder.REPLY_HEAD_LENGTH + recordLength) : null;
+            if (null == gathered)
+            {
+                return false;
+            }
+            gatheredLength = ClientMessageEncoder.REPLY_HEAD_LENGTH;
+            longMessageId = sequence;
+            isLongMessageReply = true;
+        }
+        encoder.putReply(gathered, gatheredLength, sequence, code, index, token, payload, offset, length);
+        gatheredLength += recordLength;
+        if (gatheredLength > datagramLength)
+        {
+            // Nothing can join it, and other clients may need its buffer in this cycle.
+            sendGathered();
+        }
+        return true;
+    }
+
+    private int sendGathered()
+    {
+        return null == gathered ? 0 : commitGathered.run();
+    }
+
+    private int commitGathered()
+    {
+        encoder.sealReply(gathered, 0, gatheredLength, clientId);
+        if (Stage.isOn())
+        {
+            stages.onSend(gathered, 0, gatheredLength);
+        }
+        gathered = null;
+        sender.commit(gatheredLength);
+        return 1;
+    }
+
+    /** As {@link ClientFrontend#hasRoomForAnswer}. */
+    boolean hasRoomForAnswer(final int length)
+    {
+        // While one answer waits for a buffer, the next would most likely be computed in vain.
+        return isFree() && !sender.isWaitingForBuffer() &&
+            null != sender.claim(ClientMessageEncoder.MAX_OVERHEAD_LENGTH + length);
+    }
+
+    void hold(
+        final long correlationId,
+        final Consistency consistency,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        backlog.hold(correlationId, consistency, buffer, offset, length);
+    }
+
+    /** As {@link ClientFrontend#queryReply}. */
+    void answer(
+        final long correlationId,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer payload,
+        final int offset,
+        final int length)
+    {
+        if (isFree())
+        {
+            longMessageId = correlationId;
+            isLongMessageReply = false;
+            final int headLength = encoder.queryReply(clientId, correlationId, code, index, payload, offset, length);
+            if (Outlet.LATER != sender.offer(encoder.buffer(), headLength, payload, offset, length, true))
+            {
+                queryCount = Math.max(0, queryCount - 1);
+                return;
+            }
+        }
+        final boolean hasBytes = QueryCode.ANSWERED == code || QueryCode.FAILED == code;
+        backlog.refuse(correlationId, hasBytes ? QueryCode.REJECTED_BACK_PRESSURED : code);
+    }
+
+    /** @param message encodes a SessionOpened, and returns its length. */
+    void sessionOpened(final ToIntFunction<ClientMessageEncoder> message)
+    {
+        backlog.sessionOpened = send(message) ? null : message;
+    }
+
+    /** @param message encodes an AdminReply, and returns its length. */
+    void adminReply(final ToIntFunction<ClientMessageEncoder> message)
+    {
+        backlog.adminReply = send(message) ? null : message;
+    }
+
+    private boolean send(final ToIntFunction<ClientMessageEncoder> message)
+    {
+        return isFree() &&
+            Outlet.LATER != sender.offer(encoder.buffer(), message.applyAsInt(encoder), NOTHING, 0, 0, true);
+    }
+
+    /** Sends what waits, while the connection has room. Returns work done. */
+    int doWork(final ConnectCode connectCode, final ClientHandler handler)
+    {
+        int workCount = sendGathered() + sender.flush();
+        // Before the client listens, the message is not encoded in every cycle.
+        while (0 != due && sender.isIdle() && sender.outlet().isConnected())
+        {
+            final int which = Integer.lowestOneBit(due);
+            if (Outlet.SENT != sender.offer(encoder.buffer(), encode(which, connectCode), NOTHING, 0, 0, false))
+            {
+                return workCount;
+            }
+            due ^= which;
+            workCount++;
+        }
+        if (0 == due && sender.isIdle() && !backlog.isEmpty())
+        {
+            workCount += sendBacklog(handler);
+        }
+        if (backlog.isEmpty() && sender.isIdle())
+        {
+            sender.rest();
+        }
+        return workCount;
+    }
+
+    private int encode(final int which, final ConnectCode connectCode)
+    {
+        return switch (which)
+        {
+            case CONNECT_REPLY -> encoder.connectReply(clientId, connectCorrelationId, connectCode);
+            case REDIRECT -> encoder.redirect(clientId, connectCode);
+            case MEMBERS -> encoder.members(clientId);
+            default -> encoder.keepAlive(clientId);
+        };
+    }
+
+    private int sendBacklog(final ClientHandler handler)
+    {
+        final long before = sender.offerCount();
+        if (null != backlog.sessionOpened)
+        {
+            sessionOpened(backlog.sessionOpened);
+        }
+        if (null != backlog.adminReply)
+        {
+            adminReply(backlog.adminReply);
+        }
+        // Replies and answers take turns, so that neither keeps the other waiting.
+        if (areQueriesFirst)
+        {
+            sendAnswers(handler);
+        }
+        final long beforeReplies = sender.offerCount();
+        sendReplies(handler);
+        final long afterReplies = sender.offerCount();
+        if (!areQueriesFirst)
+        {
+            sendAnswers(handler);
+        }
+        areQueriesFirst = afterReplies > beforeReplies || areQueriesFirst && beforeReplies == before;
+        return sender.offerCount() > before ? 1 : 0;
+    }
+
+    private void sendReplies(final ClientHandler handler)
+    {
+        for (; backlog.owesReplies(); backlog.firstReply++)
+        {
+            // A reply is gone if the client has had it from another leader, or its session has ended.
+            final KeptReply kept = handler.keptReply(clientId, backlog.firstReply);
+            if (null != kept && !gather(
+                backlog.firstReply, ReplyCode.COMMITTED, kept.index, kept.token, kept.buffer, kept.offset, kept.length))
+            {
+                return;
+            }
+        }
+        final ClientBacklog.Refusal refusal = backlog.refusal;
+        if (null != refusal &&
+            gather(refusal.sequence(), refusal.code(), refusal.index(), refusal.token(), NOTHING, 0, 0))
+        {
+            backlog.refusal = null;
+        }
+        sendGathered();
+    }
+
+    private void sendAnswers(final ClientHandler handler)
+    {
+        for (int left = backlog.queryCount(); left > 0 && hasRoomForAnswer(0); left--)
+        {
+            final ClientBacklog.Query next = backlog.nextQuery();
+            if (null == next.query())
+            {
+                answer(next.correlationId(), next.code(), 0, NOTHING, 0, 0);
+            }
+            else
+            {
+                heldQuery.wrap(next.query());
+                handler.onRoomForAnswer(clientId, next.correlationId(), next.consistency(), heldQuery);
+            }
+        }
+    }
+
+    /** The connection has ended. */
+    void close()
+    {
+        dropMessage();
+        backlog.close();
+    }
+}

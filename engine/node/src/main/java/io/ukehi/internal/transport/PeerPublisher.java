@@ -1,0 +1,266 @@
+package io.ukehi.internal.transport;
+
+import io.ukehi.codecs.peer.AckEncoder;
+import io.ukehi.codecs.peer.AckKind;
+import io.ukehi.codecs.peer.AppendEncoder;
+import io.ukehi.codecs.peer.Flag;
+import io.ukehi.codecs.peer.HeartbeatEncoder;
+import io.ukehi.codecs.peer.IntroductionEncoder;
+import io.ukehi.codecs.peer.MessageHeaderEncoder;
+import io.ukehi.codecs.peer.ReadIndexReplyEncoder;
+import io.ukehi.codecs.peer.ReadIndexRequestEncoder;
+import io.ukehi.codecs.peer.RepairReplyEncoder;
+import io.ukehi.codecs.peer.RepairRequestEncoder;
+import io.ukehi.codecs.peer.SnapshotChunkEncoder;
+import io.ukehi.codecs.peer.SnapshotDigestEncoder;
+import io.ukehi.codecs.peer.SnapshotOfferEncoder;
+import io.ukehi.codecs.peer.SnapshotStatusEncoder;
+import io.ukehi.codecs.peer.SnapshotStatusKind;
+import io.ukehi.codecs.peer.TimeoutNowEncoder;
+import io.ukehi.codecs.peer.VoteKind;
+import io.ukehi.codecs.peer.VoteReplyEncoder;
+import io.ukehi.codecs.peer.VoteRequestEncoder;
+import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.raft.Introduction;
+import io.ukehi.internal.raft.Message;
+import io.ukehi.internal.raft.PeerSender;
+import io.ukehi.internal.timing.Stage;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Encodes and seals the consensus rules' messages to peers and passes them to the {@link PeerLink}. The counterpart of
+ * {@link PeerAdapter}.
+ * <p>
+ * It does not copy the entries of an append or a repair: they are the message's second part, straight from the log, and
+ * carry their own checksums.
+ * <p>
+ * Owned by the duty-cycle thread. Allocates nothing after construction.
+ */
+public final class PeerPublisher implements PeerSender
+{
+    private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
+
+    /** Length of the longest message without the data that follows its block. */
+    private static final int BUFFER_LENGTH =
+        BitUtil.align(HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH, BitUtil.CACHE_LINE_LENGTH);
+
+    /** Every block ends with the identity of the cluster and the life of this node. */
+    private static final int RUN_LENGTH = Long.BYTES;
+    private static final int SPEAKER_LENGTH = Long.BYTES + RUN_LENGTH;
+
+    private final PeerLink link;
+    private long identity;
+    private long runId;
+    private final MessageSeal seal = new MessageSeal();
+    private final UnsafeBuffer buffer =
+        new UnsafeBuffer(BufferUtil.allocateDirectAligned(BUFFER_LENGTH, BitUtil.CACHE_LINE_LENGTH));
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    /** Every block begins with the same fields; this message has no others. */
+    private final TimeoutNowEncoder address = new TimeoutNowEncoder();
+    private final VoteRequestEncoder voteRequest = new VoteRequestEncoder();
+    private final VoteReplyEncoder voteReply = new VoteReplyEncoder();
+    private final AppendEncoder append = new AppendEncoder();
+    private final AckEncoder ack = new AckEncoder();
+    private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
+    private final ReadIndexRequestEncoder readIndexRequest = new ReadIndexRequestEncoder();
+    private final ReadIndexReplyEncoder readIndexReply = new ReadIndexReplyEncoder();
+    private final RepairRequestEncoder repairRequest = new RepairRequestEncoder();
+    private final RepairReplyEncoder repairReply = new RepairReplyEncoder();
+    private final IntroductionEncoder introduction = new IntroductionEncoder();
+    private final SnapshotOfferEncoder snapshotOffer = new SnapshotOfferEncoder();
+    private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
+    private final SnapshotDigestEncoder snapshotDigest = new SnapshotDigestEncoder();
+    private final SnapshotStatusEncoder snapshotStatus = new SnapshotStatusEncoder();
+
+    public PeerPublisher(final long clusterId, final int groupId, final int nodeId, final PeerLink link)
+    {
+        this.link = link;
+        address.wrap(buffer, HEADER_LENGTH).groupId(groupId).clusterId(clusterId).fromId(nodeId);
+    }
+
+    @Override
+    public void setSenderIds(final long newIdentity, final long newRunId)
+    {
+        identity = newIdentity;
+        runId = newRunId;
+    }
+
+    @Override
+    public boolean send(final Message message)
+    {
+        address.toId(message.peerId).term(message.term);
+        final PeerLink.Lane lane = switch (message.type)
+        {
+            case APPEND, REPAIR_REPLY -> PeerLink.Lane.BULK;
+            case SNAPSHOT_OFFER, SNAPSHOT_CHUNK -> PeerLink.Lane.SNAPSHOT;
+            default -> PeerLink.Lane.CONTROL;
+        };
+        final int blockLength = encode(message);
+        final long beginNs = Stage.nowNs();
+        final int length = seal(blockLength);
+        final boolean isSent = link.offer(
+            message.peerId, lane, buffer, 0, length, 0 == message.length ? null : message.body, message.offset,
+            message.length);
+        if (Stage.isOn() && isSent && Message.Type.APPEND == message.type && message.count > 0)
+        {
+            Stage.SEND.mark(message.peerId, message.prevIndex + 1, message.prevIndex + message.count, beginNs);
+        }
+        return isSent;
+    }
+
+    @Override
+    public boolean hasRoomForEntries(final int peerId)
+    {
+        return link.hasRoom(peerId, PeerLink.Lane.BULK);
+    }
+
+    /** Writes the header and the fields that only this type has. Returns the length of the block. */
+    private int encode(final Message message)
+    {
+        return switch (message.type)
+        {
+            case VOTE_REQUEST -> voteRequest.wrapAndApplyHeader(buffer, 0, header)
+                .lastLogIndex(message.lastIndex)
+                .lastLogTerm(message.lastTerm)
+                .kind(VoteKind.get((short)message.voteKind.ordinal()))
+                .sbeBlockLength();
+            case VOTE_REPLY -> voteReply.wrapAndApplyHeader(buffer, 0, header)
+                .requestTerm(message.requestTerm)
+                .kind(VoteKind.get((short)message.voteKind.ordinal()))
+                .granted(flag(message.isGranted))
+                .sbeBlockLength();
+            case APPEND -> append.wrapAndApplyHeader(buffer, 0, header)
+                .sequence(message.sequence)
+                .prevIndex(message.prevIndex)
+                .prevTerm(message.prevTerm)
+                .commitIndex(message.commitIndex)
+                .framesLength(message.length)
+                .reserved(0)
+                .sbeBlockLength();
+            case ACK -> ack.wrapAndApplyHeader(buffer, 0, header)
+                .sequence(message.sequence)
+                .heartbeatSequence(message.heartbeatSequence)
+                .runId(message.runId)
+                .matchIndex(message.matchIndex)
+                .lastIndex(message.lastIndex)
+                .conflictIndex(message.conflictIndex)
+                .conflictTerm(message.conflictTerm)
+                .kind(AckKind.get((short)message.ackKind.ordinal()))
+                .sbeBlockLength();
+            case HEARTBEAT -> heartbeat.wrapAndApplyHeader(buffer, 0, header)
+                .sequence(message.sequence)
+                .commitIndex(message.commitIndex)
+                .sbeBlockLength();
+            case TIMEOUT_NOW -> address.wrapAndApplyHeader(buffer, 0, header).sbeBlockLength();
+            case READ_INDEX_REQUEST -> readIndexRequest.wrapAndApplyHeader(buffer, 0, header)
+                .requestId(message.requestId)
+                .runId(message.runId)
+                .sbeBlockLength();
+            case READ_INDEX_REPLY -> readIndexReply.wrapAndApplyHeader(buffer, 0, header)
+                .requestId(message.requestId)
+                .runId(message.runId)
+                .index(message.index)
+                .sbeBlockLength();
+            case REPAIR_REQUEST -> repairRequest.wrapAndApplyHeader(buffer, 0, header)
+                .runId(message.runId)
+                .fromIndex(message.fromIndex)
+                .toIndex(message.toIndex)
+                .sbeBlockLength();
+            case REPAIR_REPLY -> repairReply.wrapAndApplyHeader(buffer, 0, header)
+                .runId(message.runId)
+                .leaderLastIndex(message.lastIndex)
+                .framesLength(message.length)
+                .reserved(0)
+                .sbeBlockLength();
+            default -> encodeSnapshotMessage(message);
+        };
+    }
+
+    private int encodeSnapshotMessage(final Message message)
+    {
+        return switch (message.type)
+        {
+            case SNAPSHOT_OFFER -> snapshotOffer.wrapAndApplyHeader(buffer, 0, header)
+                .attempt(message.attempt)
+                .length(message.length)
+                .reserved(0)
+                .sbeBlockLength();
+            case SNAPSHOT_CHUNK -> snapshotChunk.wrapAndApplyHeader(buffer, 0, header)
+                .attempt(message.attempt)
+                .chunk(message.chunk)
+                .length(message.length)
+                .sbeBlockLength();
+            case SNAPSHOT_STATUS -> snapshotStatus.wrapAndApplyHeader(buffer, 0, header)
+                .attempt(message.attempt)
+                .index(message.index)
+                .chunk(message.chunk)
+                .chunkLimit(message.chunkLimit)
+                .kind(SnapshotStatusKind.get((short)message.snapshotStatus.ordinal()))
+                .sbeBlockLength();
+            default -> snapshotDigest.wrapAndApplyHeader(buffer, 0, header)
+                .index(message.index)
+                .digest(message.digest)
+                .sbeBlockLength();
+        };
+    }
+
+    private static Flag flag(final boolean isSet)
+    {
+        return isSet ? Flag.YES : Flag.NO;
+    }
+
+    @Override
+    public boolean sendIntroduction(final int toId, final Introduction of)
+    {
+        final int addressLength = of.address.capacity();
+        address.toId(Math.abs(toId));
+        introduction.wrapAndApplyHeader(buffer, 0, header)
+            .logId(of.logId)
+            .length(addressLength)
+            .priority(of.priority)
+            .runNumber(of.runNumber)
+            .knownRunId(of.knownRunId)
+            .knownRunNumber(of.knownRunNumber)
+            .settledRunId(of.settledRunId)
+            .count(of.count)
+            .heardCount(of.heardCount)
+            .epochNs(of.epochNs)
+            .clusterTimeNs(of.clusterTimeNs)
+            .clusterTimeTerm(of.clusterTimeTerm)
+            .membersDigest(of.membersDigest)
+            .clientPort(of.clientPort)
+            .stateCapacity(of.stateCapacity)
+            .maxCommandLength(of.maxCommandLength)
+            .rulesVersion(of.rulesVersion)
+            .isDiskFull(flag(of.isDiskFull))
+            .isNew(flag(of.isNew))
+            .isClaimed(flag(of.isClaimed))
+            .identity(identity)
+            .senderRunId(runId)
+            .term(of.term)
+            .lastLogIndex(of.lastIndex)
+            .lastLogTerm(of.lastTerm)
+            .sentNs(of.sentNs)
+            .echoNs(of.echoNs)
+            .isDoubtful(flag(of.isDoubtful))
+            .isLogShort(flag(of.isLogShort))
+            .isDiskSlow(flag(of.isDiskSlow))
+            .timerCapacity(of.timerCapacity)
+            .replyCapacity(of.replyCapacity);
+        final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
+        seal.seal(buffer, 0, length, of.address, 0, addressLength);
+        return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);
+    }
+
+    /** Completes and seals the header and block of a message. Returns their length. */
+    private int seal(final int blockLength)
+    {
+        final int length = HEADER_LENGTH + blockLength;
+        buffer.putLong(length - SPEAKER_LENGTH, identity, MessageHeaderEncoder.BYTE_ORDER);
+        buffer.putLong(length - RUN_LENGTH, runId, MessageHeaderEncoder.BYTE_ORDER);
+        seal.seal(buffer, 0, length, null, 0, 0);
+        return length;
+    }
+}

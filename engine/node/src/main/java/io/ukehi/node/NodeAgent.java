@@ -1,0 +1,475 @@
+package io.ukehi.node;
+
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.service.ClientService;
+import io.ukehi.internal.thread.CompiledApart;
+import io.ukehi.internal.timing.LatencyHistogram;
+import io.ukehi.internal.transport.AeronPeers;
+import io.ukehi.internal.transport.ClientFrontend;
+import io.ukehi.internal.transport.DropCounters;
+import io.ukehi.raft.Role;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.OffsetEpochNanoClock;
+
+/**
+ * The duty cycle of a node. Its thread alone uses the node's parts. It reads messages of peers, clients and the
+ * embedding program, runs the timers, sends, stores, commits, applies and answers ({@link Replica#doWork()}), and
+ * maintains connections.
+ * <p>
+ * An exception that leaves a cycle ends the agent: after an error of the storage or a broken invariant the node must
+ * not send anything.
+ */
+final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
+{
+    private static final int PEER_FRAGMENT_LIMIT = 256;
+    private static final int COMMAND_LIMIT = 256;
+    private static final long CLOCK_TOLERANCE_MS = 2;
+
+    private static final long MIN_SLEEP_NS = 1_000_000L;
+    private static final long WAKE_SLACK_NS = 10_000_000L;
+
+    /** Longer than the default wait for witnesses. */
+    private static final long FIRST_LEADER_PATIENCE_NS = TimeUnit.SECONDS.toNanos(15);
+
+    private final String name;
+    private final NodeDriver driver;
+    private final NodeAeron aeron;
+    private final boolean isTakingTurns;
+    private final NanoClock clock;
+    private final OffsetEpochNanoClock epochClock = new OffsetEpochNanoClock();
+    private final NodeCounters counters;
+    private final ErrorLog errors;
+    private final DropCounters drops;
+    private final LongSupplier droppedDatagrams;
+    private final EmbeddedCommands commands;
+    private final EmbeddedRequests requests;
+    final NodeReplica member;
+    private final ReplicaEvents events;
+    private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
+    private final CycleTimes times = new CycleTimes();
+    /** Short tasks of other threads. */
+    private final ManyToOneConcurrentLinkedQueue<Consumer<Replica>> tasks = new ManyToOneConcurrentLinkedQueue<>();
+    private final Replica replica;
+    private final NodeAdmin admin;
+    private final ClientService clients;
+    private AeronPeers peers;
+    private ClientFrontend frontend;
+    private int maxCommandLength;
+    private volatile Throwable failure;
+    private boolean isInterrupted;
+    private boolean isSleeping;
+    private boolean hasBackgroundWork;
+    private long startNs;
+    private long wakeNs;
+    private long cycleCount;
+    /** Whether the node sleeps, or slept, with nothing left to do. Written by the duty cycle. */
+    private volatile boolean isResting;
+    private final Runnable onBusy;
+    private final CompiledApart runDriver;
+    private final CompiledApart readPeers = new CompiledApart(nowNs -> peers.poll(PEER_FRAGMENT_LIMIT));
+    private final CompiledApart readClients;
+    private final CompiledApart serveProgram = new CompiledApart(this::serveProgram);
+    private final CompiledApart runReplica;
+    private final CompiledApart writePeers = new CompiledApart(nowNs -> peers.doWork(nowNs));
+    private final CompiledApart writeClients;
+    private final CompiledApart report = new CompiledApart(nowNs -> report());
+
+    /**
+     * @param isTakingTurns whether other nodes run on this thread between two cycles.
+     * @param onBusy        called when the node has rested and has something to do again.
+     */
+    NodeAgent(
+        final NodeParts parts,
+        final NodeReplica member,
+        final String name,
+        final boolean isTakingTurns,
+        final Runnable onBusy)
+    {
+        this.member = member;
+        this.name = name;
+        this.isTakingTurns = isTakingTurns;
+        this.onBusy = onBusy;
+        events = member.events;
+        replica = member.replica;
+        admin = member.admin;
+        driver = parts.driver;
+        runDriver = new CompiledApart(driver::doWork);
+        aeron = parts.aeron;
+        clock = parts.clock;
+        counters = parts.counters;
+        errors = parts.errors;
+        drops = parts.drops;
+        droppedDatagrams = parts::droppedDatagramCount;
+        commands = parts.commands;
+        requests = parts.requests;
+        peers = aeron.peers();
+        frontend = aeron.frontend();
+        clients = new ClientService(
+            replica,
+            aeron::frontend,
+            aeron.memory.subscriberPool,
+            (operation, targetId, address, answer) -> admin.ask(operation, targetId, address, answer::accept),
+            errors::count);
+        readClients = new CompiledApart(clients::poll);
+        runReplica = new CompiledApart(nowNs -> replica.doWork());
+        writeClients = new CompiledApart(clients::doWork);
+    }
+
+    @Override
+    public void onStart()
+    {
+        try
+        {
+            frontend.onLeader(0, RaftListener.NO_LEADER, false, true);
+            replica.start();
+            startNs = clock.nanoTime();
+            times.start(startNs);
+        }
+        catch (final Throwable thrown)
+        {
+            fail(thrown);
+        }
+    }
+
+    @Override
+    public int doWork()
+    {
+        try
+        {
+            return doCycle();
+        }
+        catch (final Throwable thrown)
+        {
+            fail(thrown);
+            // Marked as expected, because the error was reported already.
+            throw new AgentTerminationException(true);
+        }
+    }
+
+    /** The time of day. It shows a step of the system's clock at once, because a suspension shows in no other way. */
+    private long epochNs()
+    {
+        final long epochNs = epochClock.nanoTime();
+        if (Math.abs(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(epochNs)) <= CLOCK_TOLERANCE_MS)
+        {
+            return epochNs;
+        }
+        epochClock.sample();
+        return epochClock.nanoTime();
+    }
+
+    private int doCycle()
+    {
+        if (null != failure)
+        {
+            throw new AgentTerminationException(true);
+        }
+        cycleCount++;
+        final long nowNs = clock.nanoTime();
+        final long epochNs = epochNs();
+        final Raft raft = replica.raft();
+        times.onCycle(nowNs, Role.LEADER == raft.role(), replica.log().lastIndex(), raft.commitIndex());
+        if (isSleeping)
+        {
+            isSleeping = false;
+            // If it is much later, the process was paused.
+            if (nowNs - wakeNs < WAKE_SLACK_NS)
+            {
+                raft.listening().onSlept(nowNs);
+            }
+        }
+        int workCount = runDriver.run(nowNs);
+        if (frontend != aeron.frontend())
+        {
+            onLinksOpened();
+        }
+        replica.onCycle(nowNs, epochNs);
+        limitCommands(raft.maxCommandLength());
+        workCount += readPeers.run(nowNs);
+        workCount += readClients.run(nowNs);
+        workCount += serveProgram.run(nowNs);
+        workCount += runReplica.run(nowNs);
+        commands.doTimeouts(Role.LEADER == raft.role(), nowNs);
+        final int backgroundWork = replica.doBackgroundWork();
+        hasBackgroundWork = backgroundWork >= 0;
+        workCount += Math.max(0, backgroundWork);
+        setInterruptAside();
+        workCount += writePeers.run(nowNs);
+        workCount += writeClients.run(nowNs);
+        report.run(nowNs);
+        if (isResting && !replica.isQuiet())
+        {
+            isResting = false;
+            onBusy.run();
+        }
+        if (workCount > 0)
+        {
+            driver.onWork();
+        }
+        if (workCount > 0 && isTakingTurns)
+        {
+            // Messages are sent now, not when it is this node's turn again.
+            driver.flush();
+        }
+        return workCount;
+    }
+
+    /** Takes the commands and requests of the embedding program and of operators, and keeps the sessions. */
+    private int serveProgram(final long nowNs)
+    {
+        int workCount = commands.poll(commandProposer, COMMAND_LIMIT);
+        workCount += requests.poll(replica, admin, COMMAND_LIMIT);
+        setInterruptAside();
+        workCount += admin.doWork(nowNs);
+        if (driver.isOpen())
+        {
+            workCount += clients.keepSessions(nowNs);
+            aeron.measure(replica, nowNs);
+        }
+        return workCount;
+    }
+
+    /** Shows the node's state to other threads. That does not count as work. */
+    private int report()
+    {
+        updateCounters();
+        runTasks();
+        return 0;
+    }
+
+    /** Time until the next deadline, in nanoseconds. The duty cycle sleeps next. */
+    long sleepNs(final long maxNs)
+    {
+        final long nowNs = clock.nanoTime();
+        if (replica.isQuiet())
+        {
+            isResting = true;
+        }
+        final long dueNs = clients.isStreaming() || hasBackgroundWork ? nowNs : replica.quietUntilNs();
+        final long sleepNs = Math.max(MIN_SLEEP_NS, Math.min(maxNs, dueNs - nowNs));
+        isSleeping = true;
+        wakeNs = nowNs + sleepNs;
+        times.onSleep(wakeNs);
+        return sleepNs;
+    }
+
+    /** Whether an entry waits for this node's disk, or at a leader for its followers. */
+    boolean isInFlight()
+    {
+        final Raft raft = replica.raft();
+        final RaftLog log = replica.log();
+        return log.lastIndex() > (Role.LEADER == raft.role() ? raft.commitIndex() : log.durableIndex());
+    }
+
+    /** Any thread: whether the node sleeps with nothing left to do. */
+    boolean isResting()
+    {
+        return isResting;
+    }
+
+    /** The members have agreed on the longest command. */
+    private void limitCommands(final int length)
+    {
+        if (length != maxCommandLength)
+        {
+            maxCommandLength = length;
+            commands.maxCommandLength(length);
+        }
+    }
+
+    /**
+     * Clears an interrupt of a callback, or of the pool whose thread invokes the node. Aeron's client would close
+     * itself because of it.
+     */
+    private void setInterruptAside()
+    {
+        isInterrupted |= Thread.interrupted();
+    }
+
+    @Override
+    public boolean takeInterrupt()
+    {
+        setInterruptAside();
+        final boolean wasInterrupted = isInterrupted;
+        isInterrupted = false;
+        return wasInterrupted;
+    }
+
+    /** Passes the present state to newly opened links. */
+    private void onLinksOpened()
+    {
+        peers = aeron.peers();
+        frontend = aeron.frontend();
+        final Raft raft = replica.raft();
+        admin.onConfiguration(raft.configuration(), raft.configurationIndex());
+        frontend.onLeader(raft.term(), raft.leaderId(), Role.LEADER == raft.role(), replica.isRecovering());
+    }
+
+    private void updateCounters()
+    {
+        final Raft raft = replica.raft();
+        final RaftLog log = replica.log();
+        counters.stage(NodeCounters.Kind.FIRST_INDEX, log.firstIndex());
+        counters.stage(NodeCounters.Kind.LAST_INDEX, log.lastIndex());
+        counters.stage(NodeCounters.Kind.DURABLE_INDEX, log.durableIndex());
+        counters.stage(NodeCounters.Kind.COMMIT_INDEX, raft.commitIndex());
+        counters.stage(NodeCounters.Kind.APPLIED_INDEX, replica.appliedIndex());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_INDEX, replica.snapshotIndex());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_BYTES, raft.snapshotBytesSent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_RECEIVED_PERCENT, replica.snapshotReceivedPercent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_SENT_PERCENT, raft.snapshotSentPercent());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES, replica.snapshotTakenBytes());
+        counters.stage(NodeCounters.Kind.SNAPSHOT_LOADED_PERCENT, replica.snapshotLoadedPercent());
+        counters.stage(NodeCounters.Kind.REPLAY_TO_INDEX, replica.replayToIndex());
+        counters.stage(NodeCounters.Kind.ELECTION_COUNT, raft.electionCount());
+        counters.stage(NodeCounters.Kind.ERROR_COUNT, errors.count());
+        counters.stage(NodeCounters.Kind.DROP_COUNT,
+            drops.total() + droppedDatagrams.getAsLong() + events.refusedCount + clients.refusedCount());
+        counters.stage(NodeCounters.Kind.SESSION_COUNT, frontend.sessionCount());
+        counters.stage(NodeCounters.Kind.REPEAT_COUNT, replica.gate().repeatCount());
+        counters.stage(NodeCounters.Kind.REFUSED_CLIENT_COUNT, frontend.refusedCount());
+        counters.stage(NodeCounters.Kind.SILENT_CLIENT_COUNT, frontend.timeoutCount());
+        counters.stage(NodeCounters.Kind.SLOW_CLIENT_COUNT, frontend.slowCount());
+        counters.stage(NodeCounters.Kind.HALF_OPEN_CLIENT_COUNT, frontend.halfOpenCount());
+        counters.stage(NodeCounters.Kind.DOUBTFUL_TO, ClientService.doubtOf(replica));
+        counters.stage(NodeCounters.Kind.DAMAGED_INDEX, log.damagedIndex());
+        counters.stage(NodeCounters.Kind.REPAIR_COUNT, events.repairCount);
+        counters.stage(NodeCounters.Kind.LEADER_COMMIT_INDEX, raft.leaderCommitIndex());
+        counters.stage(NodeCounters.Kind.PENDING_COUNT, replica.pendingCount());
+        counters.stage(NodeCounters.Kind.LATE_CYCLE_COUNT, times.lateCount());
+        counters.stage(NodeCounters.Kind.STATE_SIZE, replica.stateSize());
+        counters.stage(NodeCounters.Kind.STATE_LIMIT, replica.stateLimit());
+        counters.stage(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
+        counters.stage(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
+        counters.stage(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
+        counters.showStaged();
+    }
+
+    /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */
+    void execute(final Consumer<Replica> task)
+    {
+        tasks.offer(task);
+    }
+
+    private void runTasks()
+    {
+        for (Consumer<Replica> task = tasks.poll(); null != task; task = tasks.poll())
+        {
+            task.accept(replica);
+        }
+    }
+
+    /** See {@link CycleTimes#commitTimes()}. Any thread. */
+    LatencyHistogram commitTimes()
+    {
+        return times.commitTimes();
+    }
+
+    /** Returns false if the command has to wait for a later cycle. */
+    private boolean proposeCommand(
+        final long correlationId, final DirectBuffer payload, final int offset, final int length)
+    {
+        final long result = replica.propose(payload, offset, length);
+        if (result > 0)
+        {
+            return true;
+        }
+        final CommandOutcome outcome = switch (Refusal.of(result))
+        {
+            case BACK_PRESSURED -> null;
+            case NOT_LEADER -> awaitsFirstLeader(correlationId) ? null : CommandOutcome.NOT_LEADER;
+            case RECOVERING -> awaitsFirstLeader(correlationId) ? null : CommandOutcome.RECOVERING;
+            case STORAGE_FULL -> CommandOutcome.STORAGE_FULL;
+            default -> throw new IllegalStateException("no command is refused as " + Refusal.of(result));
+        };
+        if (null != outcome)
+        {
+            commands.onEnded(correlationId, outcome);
+        }
+        return null != outcome;
+    }
+
+    /** A program may submit right after the launch. A caller of {@code offer} wants its answer at once. */
+    private boolean awaitsFirstLeader(final long correlationId)
+    {
+        return !events.hasKnownLeader && clock.nanoTime() - startNs < FIRST_LEADER_PATIENCE_NS &&
+            commands.hasFuture(correlationId);
+    }
+
+    private void fail(final Throwable thrown)
+    {
+        if (null == failure)
+        {
+            failure = thrown instanceof final NetworkException problem ? new LaunchException(problem) : thrown;
+            errors.onError(failure);
+        }
+    }
+
+    /** The error that stopped the agent; null while it runs, and after an orderly end. Any thread. */
+    Throwable failure()
+    {
+        return failure;
+    }
+
+    /** Any thread; may be a moment old. */
+    @Override
+    public long cycleCount()
+    {
+        return cycleCount;
+    }
+
+    /** Any thread; may be a moment old. */
+    @Override
+    public long appliedIndex()
+    {
+        return replica.appliedIndex();
+    }
+
+    @Override
+    public void onClose()
+    {
+        closePart(replica::stop);
+        closePart(commands::close);
+        closePart(admin::close);
+        // Readers of this counter refuse new work from now on.
+        counters.set(NodeCounters.Kind.LEADER_ID, RaftListener.NO_LEADER);
+        counters.set(NodeCounters.Kind.ROLE, NodeRole.STOPPED.value());
+        closePart(requests::close);
+        closePart(aeron::closeLinks);
+        counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
+        closePart(counters::close);
+    }
+
+    private void closePart(final Runnable part)
+    {
+        setInterruptAside();
+        try
+        {
+            part.run();
+        }
+        catch (final Throwable thrown)
+        {
+            errors.onError(thrown);
+        }
+    }
+
+    @Override
+    public String roleName()
+    {
+        return name;
+    }
+}

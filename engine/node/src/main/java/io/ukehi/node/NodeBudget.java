@@ -1,0 +1,300 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.aeron.ClientStreams;
+import io.ukehi.internal.aeron.SharedMemory;
+import io.ukehi.internal.bounded.BufferPool;
+import io.ukehi.internal.connection.MessageSender;
+import io.ukehi.internal.connection.TermLengths;
+import io.ukehi.internal.os.MachineLimits;
+import io.ukehi.internal.replica.BackupStream;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.Timers;
+import io.ukehi.internal.tcp.TcpLimits;
+import io.ukehi.internal.transport.ClientFrontendConfig;
+import io.ukehi.statemachine.Services;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.ErrorHandler;
+
+/**
+ * Decides at the start how much memory a node may take for what, from its settings and from what the machine or
+ * container gives. The parts that serve clients stay within these shares, so a node that has started does not run out.
+ * Lengths are in bytes. Those of the heap and the direct memory are for one group, the others for the whole process.
+ */
+final class NodeBudget
+{
+    /** Leaves a place for the timer {@link Services#SPARE_TIMER_ID}. */
+    static final int MAX_TIMER_LIMIT = Services.MAX_TIMERS - 1;
+
+    private static final long MIB = 1 << 20;
+
+    /** Two for queries of clients, and one for those of the embedding program. */
+    private static final int READ_QUEUES = 3;
+    /** Buffers through which the node reads its log, each for the longest command. */
+    private static final int LOG_READERS = 8;
+    private static final int SEGMENTS_IN_MEMORY = 3;
+    /** Compiled code, classes, stacks and the garbage collector's own tables. */
+    private static final long JVM_LENGTH = 128 * MIB;
+
+    /** A snapshot copies the kept replies into one array. */
+    private static final long MAX_KEPT_REPLIES_LENGTH = 1 << 30;
+
+    /** Each reader of a snapshot has up to three buffers for a record, and the other sources share three. */
+    private static final int SOURCE_BUFFERS = 3 * (BackupStream.LIMIT + 1);
+
+    /** The tables of commands in flight, of skipped commands, and of topics. */
+    private static final long TABLES_LENGTH = 10 * MIB;
+
+    /** A subscription with the longest filter. */
+    private static final long SUBSCRIPTION_LENGTH = 9 * 1024;
+    /** Aeron's objects for a stream, and the buffer in which its short messages are assembled. */
+    private static final long STREAM_LENGTH = 4 * 1024 + MessageSender.SHORT_LENGTH;
+    /** A client's two streams, its outbox with 256 refused queries, its first subscriptions, its session and keys. */
+    private static final long CLIENT_LENGTH =
+        3 * STREAM_LENGTH + 12 * 1024 + Streams.FIRST_OF_CLIENT * SUBSCRIPTION_LENGTH + 8 * 1024;
+
+    /** Bytes before and after a long command or message in the record that a subscriber gets. */
+    private static final int RECORD_OVERHEAD = 256;
+
+    /** The driver stands still for a moment while it frees a stream, and this long one takes some milliseconds. */
+    private static final int MAX_TERM_LENGTH = 64 * 1024 * 1024;
+
+    /** Clients may have so much of a large machine's shared memory, however few the settings allow. */
+    private static final long AMPLE_STREAMS_LENGTH = 1024 * MIB;
+
+    /**
+     * What the machine or container gives the process.
+     *
+     * @param sharedFree free bytes where the media driver will have its files.
+     */
+    record Machine(long heap, long memory, long sharedFree)
+    {
+        static Machine of(final NodeContext context)
+        {
+            final String name = context.aeronDirectoryName();
+            return new Machine(Runtime.getRuntime().maxMemory(), MachineLimits.memoryBytes(),
+                DriverDirectory.usableLength(DriverDirectory.isOurs(name) ?
+                DriverDirectory.choose(name, context.sharedMemoryLength()) : name));
+        }
+    }
+
+    final int clients;
+    final int timerLimit;
+    final long keptRepliesLength;
+    final long requestPoolLength;
+    final long replyPoolLength;
+    final long subscriberPoolLength;
+    /** Of the streams to and from clients; 0 with an external media driver, whose memory is not this node's. */
+    final long streamsLength;
+
+    private final NodeContext context;
+    private final Machine machine;
+    private final long driverLength;
+    private final long membersLength;
+
+    NodeBudget(final NodeContext context, final Machine machine)
+    {
+        this.context = context;
+        this.machine = machine;
+        final long heap = machine.heap / context.groups();
+        final ClientFrontendConfig frontend = context.frontendConfig();
+
+        final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
+        final long lengthPerPeer = context.groups() * context.peersContext().lengthPerPeer();
+        driverLength = isExternal ? 0 : SharedMemory.driverLength(context.groups() * context.sessionLimit());
+        membersLength = isExternal ? 0 : SharedMemory.membersLength(context.driverSettings(), lengthPerPeer);
+        streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer);
+        final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
+        clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
+
+        final long rest = Math.max(heap / 8, heap - fixedHeapLength() - heapForClients());
+        keptRepliesLength = Math.min(MAX_KEPT_REPLIES_LENGTH, rest / 8);
+        timerLimit = 0 != context.timerLimit() ? context.timerLimit() :
+            Math.clamp(rest / 4 / Timers.MAX_HEAP_LENGTH, 1, MAX_TIMER_LIMIT);
+        requestPoolLength = poolLength(rest, frontend.maxRequestLength());
+        replyPoolLength = poolLength(rest, frontend.maxReplyMessageLength());
+        subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
+    }
+
+    /** Two long messages at least, so that one slow client does not hold up all others. */
+    private static long poolLength(final long heap, final int longestMessage)
+    {
+        return Math.max(heap / 40, 2L * BufferPool.capacityFor(longestMessage));
+    }
+
+    private long streamsLength(final ClientFrontendConfig frontend, final long lengthPerPeer)
+    {
+        final long least = ClientStreams.lengthFor(context.groups());
+        if (0 != context.sharedMemoryLimit())
+        {
+            return Math.max(least, context.sharedMemoryLimit() - driverLength - membersLength);
+        }
+        final long free = machine.sharedFree - driverLength - membersLength;
+        // A member that restarts has its old and its new streams for some seconds.
+        final long byDirectory = free - (0 == membersLength ? free / 16 : Math.min(lengthPerPeer, free / 4));
+        final long byMemory = Math.max(SharedMemory.CLIENTS_LENGTH, (machine.memory - lengthWithoutClients()) / 2);
+        final long releasedLength = TermLengths.streamLength(TermLengths.LONG) +
+            TermLengths.streamLength(frontend.responseTermLength(false));
+        final long wanted = 2L * context.groups() * context.sessionLimit() * releasedLength;
+        return Math.max(least, Math.min(Math.min(byDirectory, byMemory), Math.max(AMPLE_STREAMS_LENGTH, wanted)));
+    }
+
+    /** Bytes of direct memory that a node needs without its state machine. */
+    static long directLength(final NodeContext context)
+    {
+        return EmbeddedCommands.ringLength(context.commandQueueLength(), context.maxCommandLength()) +
+            Pushes.directLength(context.pushRetention(), context.maxReplyLength()) + context.maxReplyLength() +
+            READ_QUEUES * ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT + LOG_READERS * context.maxCommandLength();
+    }
+
+    private int longestMessage()
+    {
+        return Math.max(context.maxCommandLength(), context.maxReplyLength());
+    }
+
+    /** The heap that the settings decide: messages for snapshots, subscriptions, and queries that wait. */
+    private long fixedHeapLength()
+    {
+        return 2L * context.pushRetention() + Streams.LIMIT * SUBSCRIPTION_LENGTH +
+            ClientFrontendConfig.HELD_QUERIES_LENGTH + (long)SOURCE_BUFFERS * longestMessage() + TABLES_LENGTH;
+    }
+
+    /** The rings of the kept replies have some slack, and a snapshot copies them. */
+    private long heapForReplies()
+    {
+        return keptRepliesLength * 9 / 4 + 2L * context.maxReplyLength();
+    }
+
+    private long heapForClients()
+    {
+        final int places = clients + ClientFrontendConfig.SPARE_PLACES;
+        return places * CLIENT_LENGTH + ClientStreams.streamsFor(0) * STREAM_LENGTH;
+    }
+
+    private long heapForTimers()
+    {
+        return (long)timerLimit * Timers.MAX_HEAP_LENGTH;
+    }
+
+    private long heapForLongMessages()
+    {
+        return requestPoolLength + replyPoolLength + subscriberPoolLength;
+    }
+
+    /** Most heap that one group takes without its state machine. */
+    long heapLength()
+    {
+        return heapForClients() + heapForLongMessages() + heapForReplies() + heapForTimers() + fixedHeapLength();
+    }
+
+    /** A state that has a limit needs as much again for the values that a snapshot has not written yet. */
+    private long stateLength()
+    {
+        final long capacity = context.stateMachine().stateCapacity();
+        return Long.MAX_VALUE == capacity ? 0 : 2 * capacity;
+    }
+
+    private long logLength()
+    {
+        return (long)SEGMENTS_IN_MEMORY * context.segmentLength();
+    }
+
+    private long lengthWithoutClients()
+    {
+        return machine.heap + context.groups() * (directLength(context) + stateLength() + logLength()) + JVM_LENGTH +
+            driverLength + membersLength;
+    }
+
+    /** Most memory that the process takes. */
+    long totalLength()
+    {
+        return lengthWithoutClients() + streamsLength;
+    }
+
+    /** Null with an external media driver. */
+    ClientStreams newClientStreams(final ErrorHandler errors)
+    {
+        return 0 == streamsLength ? null : new ClientStreams(
+            streamsLength, driverLength, context.groups() * clients,
+            Math.max(MAX_TERM_LENGTH, context.peersContext().bulkTermLength()),
+            reason -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + reason)));
+    }
+
+    /** A line for each kind of resource. */
+    List<String> describe()
+    {
+        final String each = 1 == context.groups() ? "" : " for each group";
+        final long heap = machine.heap / context.groups();
+        return List.of(
+            "takes " + clientsText() + each + ", and at most " + mib(totalLength()) + " MiB of memory",
+            "heap" + each + ": " + mib(heapLength()) + " of " + mib(heap) +
+            " MiB (clients " + mib(heapForClients()) + ", long messages " + mib(heapForLongMessages()) +
+            ", kept replies " + mib(heapForReplies()) + ", " + timerLimit + " timers " + mib(heapForTimers()) +
+            ", other " + mib(fixedHeapLength()) + ")" +
+            (heapLength() < heap ? ", and the rest is the state machine's" : ""),
+            "direct memory" + each + ": " + mib(directLength(context) + stateLength()) + " MiB (queues " +
+            mib(directLength(context)) + ", state " + mib(stateLength()) + "), and " + mib(logLength()) +
+            " MiB beside it for the log",
+            0 == streamsLength ? "shared memory: the external media driver decides" :
+            "shared memory: " + mib(sharedLength()) + " MiB (media driver " + mib(driverLength) + ", members " +
+            mib(membersLength) + ", clients " + mib(streamsLength) + ")",
+            "TCP ports: at most " + TcpLimits.MACHINE.threads(true, true) + " threads and " +
+            TcpLimits.MACHINE.descriptors(true, true) + " descriptors");
+    }
+
+    private String clientsText()
+    {
+        return clients + (1 == clients ? " client" : " clients");
+    }
+
+    private long sharedLength()
+    {
+        return driverLength + membersLength + streamsLength;
+    }
+
+    /** What does not fit, each with its remedy. */
+    List<String> warnings()
+    {
+        final List<String> warnings = new ArrayList<>();
+        final boolean isLimited = 0 != context.sharedMemoryLimit() && 0 != streamsLength;
+        final String limit = NodeContext.SHARED_MEMORY_LIMIT_PROP_NAME;
+        if (totalLength() > machine.memory)
+        {
+            warnings.add("may take " + mib(totalLength()) + " MiB of memory, and its machine or container has " +
+                mib(machine.memory) + " MiB, so the kernel may end it under load. Give it more memory, or lower " +
+                (isLimited ? limit + ", " : "") + "-Xmx and -XX:MaxDirectMemorySize (in UKEHI_JAVA_OPTS)");
+        }
+        if (isLimited && sharedLength() > machine.sharedFree)
+        {
+            warnings.add("may take " + mib(sharedLength()) + " MiB of shared memory, and " + mib(machine.sharedFree) +
+                " MiB are free, so its clients may end it. Give it more shared memory (--shm-size), or lower " + limit);
+        }
+        if (context.groups() * heapLength() > machine.heap)
+        {
+            warnings.add("may need " + mib(context.groups() * heapLength()) + " MiB of heap, and has " +
+                mib(machine.heap) + " MiB, so it may run out of memory under load. Raise -Xmx, or lower " +
+                (context.groups() > 1 ? NodeContext.GROUPS_PROP_NAME + ", " : "") +
+                (0 != context.timerLimit() ? NodeContext.TIMER_LIMIT_PROP_NAME + ", " : "") +
+                NodeContext.PUSH_RETENTION_PROP_NAME + ", or the longest command and reply");
+        }
+        if (clients < context.sessionLimit())
+        {
+            final boolean isHeap = clients >= machine.heap / context.groups() / 4 / CLIENT_LENGTH;
+            final long wanted =
+                driverLength + membersLength + ClientStreams.lengthFor(context.groups() * context.sessionLimit());
+            warnings.add("has memory for " + clientsText() + " instead of " + context.sessionLimit() + ". " +
+                (isHeap ? "Give it more heap (-Xmx)" : !isLimited ? "Give it more shared memory (--shm-size)" :
+                "Raise " + limit + " from " + context.sharedMemoryLimit() + " bytes to " + (mib(wanted) + 1) + "m") +
+                ", or lower " + NodeContext.SESSION_LIMIT_PROP_NAME);
+        }
+        return warnings;
+    }
+
+    private static long mib(final long length)
+    {
+        return (length + MIB / 2) / MIB;
+    }
+}

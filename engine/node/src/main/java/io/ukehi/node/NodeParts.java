@@ -1,0 +1,367 @@
+package io.ukehi.node;
+
+import io.aeron.Aeron;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.aeron.NetworkException;
+import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.aeron.OwnHost;
+import io.ukehi.internal.aeron.SharedDriver;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.http.HttpEndpoint;
+import io.ukehi.internal.thread.NodeThread;
+import io.ukehi.internal.thread.Sleeper;
+import io.ukehi.internal.transport.DropCounters;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Opens the parts of a node, each after those that it needs, and closes them in reverse order.
+ * <p>
+ * The log comes first, since its recovery may take long and no peer may wait for a heartbeat meanwhile. Then come
+ * Aeron, the ports and the agent, and last the threads.
+ */
+final class NodeParts implements AutoCloseable, Shutdown.Target
+{
+    private static final long CLOSE_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /**
+     * Longest sleep of the duty cycle. Work that depends on the clock may be late by this time: Aeron's heartbeats,
+     * sessions, operators' requests.
+     */
+    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /**
+     * Time between the driver's cycles while the log opens. They must be few, because the driver has no sockets yet.
+     * The JVM would compile Aeron's loops over the sockets for that case, and they would allocate an iterator in each
+     * cycle from then on.
+     */
+    private static final long OPENING_POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A thread that has not ended after this time is interrupted, in case a callback is waiting. */
+    private static final int ROUSE_AFTER_MS = 5_000;
+
+    /** How long close() waits for a callback. */
+    private static final long CALLBACK_PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private final NodeContext context;
+    private final ThreadLayout layout;
+    final NanoClock clock = SystemNanoClock.INSTANCE;
+    final NodeCounters counters = new NodeCounters();
+    private final Sleeper sleeper = new Sleeper();
+    final EventHistory events = new EventHistory();
+    final ErrorLog errors;
+    final DropCounters drops = new DropCounters();
+    final EmbeddedCommands commands;
+    final EmbeddedRequests requests;
+    final NodeDriver driver;
+    final NodeAeron aeron;
+    final NodeStorage storage;
+    /** Volatile, for threads of the HTTP endpoint, which answer before all parts are open. */
+    volatile NodeAgent agent;
+    private HttpEndpoint http;
+    private final SharedDriver shared;
+    /** Null with security off, and for all groups but the first, so that a datagram is counted once. */
+    private DriverSecurity security;
+    private HelperThreads helpers;
+    private AgentRunner agentRunner;
+    /** Null if the duty cycle has its own thread. */
+    InvokedCycle invokedCycle;
+    private NodeThread agentThread;
+    private final Shutdown shutdown;
+
+    /**
+     * Prepares the parts. {@link #launch()} opens them.
+     *
+     * @param context concluded.
+     * @param shared  driver of all groups in this process; null if the node has its own or an external one.
+     */
+    NodeParts(final NodeContext context, final SharedDriver shared)
+    {
+        this.context = context;
+        this.layout = context.layout();
+        this.shared = shared;
+        this.errors = new ErrorLog(error ->
+        {
+            events.add(EventLine.Level.ERROR, EventLine.describe(error));
+            context.errorHandler().onError(error);
+        });
+        this.storage = new NodeStorage(context, clock, errors);
+        this.driver = new NodeDriver(
+            context.driverSettings(), context.peersContext().lengthPerPeer(), shared, context.groupId(),
+            layout.isWaiting() ? sleeper : null, errors, clock);
+        this.aeron = new NodeAeron(context, driver, new ClientMemory(context, shared, errors), errors, drops, clock);
+        this.commands = new EmbeddedCommands(
+            // Negative, because ids of clients' sessions are positive.
+            ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
+            context.maxCommandLength(), context.commandListener(), errors);
+        this.requests = new EmbeddedRequests(commands.sessionId());
+        this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_PATIENCE_NS);
+    }
+
+    /** The media driver may have got another directory than that in the settings. */
+    private void onConnected(final Aeron client)
+    {
+        context.takenAeronDirectoryName(driver.directoryName());
+        counters.publish(client, context.clusterId(), context.groupId(), context.memberId());
+        aeron.onConnected(client);
+    }
+
+    /**
+     * Opens everything and starts the threads. Closes everything after an error.
+     *
+     * @return this.
+     */
+    NodeParts launch()
+    {
+        // Aeron would close because of this flag. It is set again for the caller afterwards.
+        final boolean isInterrupted = Thread.interrupted();
+        try
+        {
+            // Several groups have one driver with its security, and one endpoint.
+            aeron.security = null == shared ? NodeSecurity.open(context, errors) : shared.security;
+            security = null == shared || 0 == context.groupId() ? aeron.security : null;
+            driver.securedBy(aeron.security);
+            driver.limitedBy(aeron.memory.streams);
+            http = context.groups() > 1 ?
+                null : ServedNode.open(context, new ServedNode(context, this), security, errors);
+            OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
+            open();
+            helpers = new HelperThreads(this, sleeper);
+            agent = new NodeAgent(this, new NodeReplica(context, this), context.threadName(),
+                layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);
+            aeron.awaitListening();
+            start();
+        }
+        catch (final Throwable thrown)
+        {
+            CloseHelper.quietClose(this);
+            if (thrown instanceof final NetworkException problem)
+            {
+                throw new LaunchException(problem);
+            }
+            throw thrown;
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return this;
+    }
+
+    /**
+     * Opens the log and the driver at the same time, once the directory belongs to this node. The log waits for the
+     * disk and for memory, the driver for classes to be loaded.
+     */
+    private void open()
+    {
+        storage.lock();
+        final CompletableFuture<Void> opening = CompletableFuture.runAsync(
+            storage::open, runnable -> new NodeThread(runnable, context.threadName() + "-log").start());
+        final Thread launcher = Thread.currentThread();
+        opening.whenComplete((result, failure) -> LockSupport.unpark(launcher));
+        try
+        {
+            driver.open(this::onConnected, aeron::closeLinks);
+            while (!opening.isDone())
+            {
+                // A long log takes minutes, and the driver gives up a client that is silent for seconds.
+                driver.doWork(clock.nanoTime());
+                LockSupport.parkNanos(OPENING_POLL_NS);
+            }
+        }
+        finally
+        {
+            // The launching thread closes all open parts after an error, so it must wait for the opening thread.
+            join(opening);
+        }
+    }
+
+    private static void join(final CompletableFuture<Void> opening)
+    {
+        try
+        {
+            opening.join();
+        }
+        catch (final CompletionException ex)
+        {
+            LangUtil.rethrowUnchecked(ex.getCause());
+        }
+    }
+
+    private void start()
+    {
+        helpers.start(agent.roleName(), new CommandWatch(
+            "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
+            (text, index) -> errors.onError(new SlowCommandException(text, index))));
+        events.add(EventLine.Level.INFO, layout.text());
+        if (0 == context.streamGroup())
+        {
+            context.budgetWarnings().forEach(
+                warning -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + warning)));
+        }
+        if (context.useAgentInvoker())
+        {
+            invokedCycle = new InvokedCycle(agent, clock);
+            invokedCycle.start();
+        }
+        else
+        {
+            agentRunner = new AgentRunner(dutyCycleIdle(), errors, null, agent);
+            agentThread = new NodeThread(agentRunner, agent.roleName());
+            agentThread.start();
+        }
+    }
+
+    IdleStrategy dutyCycleIdle()
+    {
+        final IdleStrategy named = context.idleStrategyName().newStrategy();
+        if (!layout.isWaiting())
+        {
+            return named;
+        }
+        final IdleStrategy sleeping =
+            driver.newIdle(MAX_SLEEP_NS, () -> agent.sleepNs(MAX_SLEEP_NS), () -> aeron.frontend().isBusy(), named);
+        return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, () -> agent.isInFlight(), clock) : sleeping;
+    }
+
+    /** Wakes the duty cycle. Any thread, after it has handed over work. */
+    void wake()
+    {
+        sleeper.wake();
+    }
+
+    /** Errors by kind. Any thread. */
+    Map<String, Long> errorCounts()
+    {
+        return errors.countByKind();
+    }
+
+    /** Invalid messages dropped, by reason. Any thread. */
+    Map<String, Long> dropCounts()
+    {
+        final Map<String, Long> counts = new TreeMap<>();
+        for (final DropReason reason : DropReason.values())
+        {
+            counts.put(reason.name().toLowerCase(Locale.ROOT), drops.get(reason) +
+                (null == security ? 0 : security.dropCount(reason)));
+        }
+        return counts;
+    }
+
+    /** Datagrams that security has dropped. Any thread. */
+    long droppedDatagramCount()
+    {
+        return null == security ? 0 : security.dropCount();
+    }
+
+    @Override
+    public void close()
+    {
+        shutdown.close();
+    }
+
+    @Override
+    public void release()
+    {
+        handOver();
+        if (null != invokedCycle)
+        {
+            invokedCycle.end();
+            while (!invokedCycle.isEnded())
+            {
+                LockSupport.parkNanos(CLOSE_PAUSE_NS);
+            }
+        }
+        else if (null != agentRunner)
+        {
+            sleeper.wake();
+            agentRunner.close(ROUSE_AFTER_MS, thread -> agentThread.rouse());
+        }
+        else
+        {
+            // The agent never ran, so its parts are closed here.
+            CloseHelper.closeAll(errors, aeron::closeLinks, counters);
+        }
+        CloseHelper.closeAll(
+            errors, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
+            null == shared ? security : null);
+    }
+
+    /** A leader that stops in order hands over leadership first. */
+    private void handOver()
+    {
+        if (NodeRole.LEADER.value() != counters.get(NodeCounters.Kind.ROLE) || null == agent)
+        {
+            return;
+        }
+        final CompletableFuture<AdminResult> begun =
+            requests.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
+        final long beganNs = clock.nanoTime();
+        // Only the duty cycle knows the round trips, and it may be stuck.
+        final AtomicLong patienceNs = new AtomicLong(context.electionTimeoutMaxNs());
+        agent.execute(replica -> patienceNs.set(replica.raft().longestTimeoutNs()));
+        while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
+            clock.nanoTime() - beganNs < patienceNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
+        {
+            LockSupport.parkNanos(CLOSE_PAUSE_NS);
+        }
+    }
+
+    @Override
+    public void runPendingWork()
+    {
+        if (null != invokedCycle)
+        {
+            invokedCycle.beginClose();
+            invokedCycle.standIn();
+        }
+    }
+
+    /** The thread that runs the duty cycle; null if there is none. */
+    Thread runner()
+    {
+        return null == invokedCycle ? agentThread : invokedCycle.runner();
+    }
+
+    @Override
+    public Collection<Thread> callbackThreads()
+    {
+        final List<Thread> threads = new ArrayList<>(errors.callers());
+        final Thread runner = runner();
+        if (null != runner && runner.isAlive())
+        {
+            threads.add(runner);
+        }
+        return threads;
+    }
+
+    @Override
+    public void cleanUpOnExit()
+    {
+        driver.deleteDirectory();
+    }
+}

@@ -1,0 +1,226 @@
+package io.ukehi.node;
+
+import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.raft.ReconfigurationOutcome;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.service.ClientReplies;
+import io.ukehi.internal.service.ClientService;
+import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.log.StorageException;
+import io.ukehi.raft.Role;
+import io.ukehi.statemachine.QueryFailedException;
+import org.agrona.DirectBuffer;
+
+/**
+ * Passes on what happens in the replica: answers to clients and the embedding program, and news for operators.
+ * Duty-cycle thread.
+ */
+final class ReplicaEvents extends ClientReplies
+{
+    private final int memberId;
+    private final NodeReplica owner;
+    private final NodeDriver driver;
+    private final NodeCounters counters;
+    private final ErrorLog errors;
+    private final EmbeddedCommands commands;
+    private final EmbeddedRequests requests;
+    private final EventHistory events;
+    private final LimitedReports failedQueries;
+    private final LimitedReports skippedEntries;
+    final RefusedMessages refusals;
+    /** Whether this node has known a leader since its start. */
+    boolean hasKnownLeader;
+    /** Messages and entries that no correct member sends or writes. */
+    long refusedCount;
+    /** Damaged entries that were repaired. */
+    long repairCount;
+
+    /** @param owner has the replica by the time that the first event comes. */
+    ReplicaEvents(final NodeParts parts, final int memberId, final NodeReplica owner)
+    {
+        super(parts.aeron::frontend);
+        this.memberId = memberId;
+        this.owner = owner;
+        driver = parts.driver;
+        counters = parts.counters;
+        errors = parts.errors;
+        commands = parts.commands;
+        requests = parts.requests;
+        events = parts.events;
+        failedQueries = new LimitedReports(errors, parts.clock);
+        skippedEntries = new LimitedReports(errors, parts.clock);
+        refusals = new RefusedMessages(memberId, errors, parts.clock);
+    }
+
+    @Override
+    protected Replica replica()
+    {
+        return owner.replica;
+    }
+
+    @Override
+    public void onRecovered()
+    {
+        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
+        super.onRecovered();
+    }
+
+    @Override
+    public void onRoleChange(final Role newRole, final long term, final int leaderId)
+    {
+        hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
+        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
+        counters.set(NodeCounters.Kind.TERM, term);
+        counters.set(NodeCounters.Kind.LEADER_ID, leaderId);
+        super.onRoleChange(newRole, term, leaderId);
+        events.add(EventLine.Level.INFO, switch (newRole)
+        {
+            case LEADER -> "leads in term " + term;
+            case CANDIDATE -> "stands for election in term " + term;
+            case PRE_CANDIDATE -> "hears no leader";
+            case FOLLOWER -> RaftListener.NO_LEADER == leaderId ?
+                "waits for a leader in term " + term : "follows member " + leaderId + " in term " + term;
+        });
+    }
+
+    @Override
+    public void onConfiguration(final Configuration newConfiguration, final long index)
+    {
+        events.add(EventLine.Level.INFO, "the voters are " + newConfiguration + " by entry " + index);
+        owner.onConfiguration(newConfiguration, index);
+    }
+
+    @Override
+    public void onReconfigured(final Configuration target, final ReconfigurationOutcome outcome)
+    {
+        owner.admin.onReconfigured(outcome);
+    }
+
+    @Override
+    public void onCommitTold()
+    {
+        // A driver on this thread sends nothing while the state machine is busy.
+        driver.flush();
+    }
+
+    @Override
+    public void onStateDifference(final long index)
+    {
+        errors.onError(new IllegalStateException("the states of members differ at index " + index +
+            ": their state machines are of different versions or not deterministic, or memory is faulty." +
+            (replica().raft().digests().isDisputed() ? " No majority has one state: member " + memberId +
+            " answers only stale queries until one has" : "")));
+    }
+
+    @Override
+    public void onRefused(final int fromId, final String reason)
+    {
+        refusedCount++;
+        refusals.onRefused(fromId, reason);
+    }
+
+    @Override
+    public void onDamage(final long index)
+    {
+        if (index > 0)
+        {
+            errors.onError(new StorageException("entry " + index + " of the log is damaged on the disk of member " +
+                memberId + ". It asks the others for it. Peers and the state machine wait if they need it"));
+        }
+    }
+
+    @Override
+    public void onRepaired(final long index, final int fromId)
+    {
+        repairCount++;
+        events.add(EventLine.Level.INFO, "a damaged entry was repaired from member " + fromId);
+    }
+
+    @Override
+    public void onCommitted(
+        final EntryHeader header,
+        final DirectBuffer reply,
+        final int offset,
+        final int length,
+        final boolean isProposedHere)
+    {
+        if (header.sessionId() == commands.sessionId())
+        {
+            commands.onEnded(
+                header.correlationId(), CommandOutcome.COMMITTED, header.index(), header.fencingToken(),
+                reply, offset, length);
+        }
+        else
+        {
+            super.onCommitted(header, reply, offset, length, isProposedHere);
+        }
+    }
+
+    @Override
+    public void onSuperseded(final long sessionId, final long correlationId)
+    {
+        // A client sends unanswered commands again, to the next leader.
+        if (sessionId == commands.sessionId())
+        {
+            commands.onEnded(correlationId, CommandOutcome.SUPERSEDED);
+        }
+    }
+
+    @Override
+    public void onQuery(
+        final long sessionId,
+        final long correlationId,
+        final QueryCode code,
+        final long index,
+        final DirectBuffer reply,
+        final int offset,
+        final int length)
+    {
+        if (sessionId == commands.sessionId())
+        {
+            requests.onQueryEnded(correlationId, code, index, reply, offset, length);
+        }
+        else
+        {
+            super.onQuery(sessionId, correlationId, code, index, reply, offset, length);
+        }
+    }
+
+    @Override
+    public boolean hasRoomForAnswer(final long sessionId, final int length)
+    {
+        return sessionId == commands.sessionId() || super.hasRoomForAnswer(sessionId, length);
+    }
+
+    @Override
+    public void onQueryFailed(final QueryFailedException failure)
+    {
+        failedQueries.report(QueryFailedException.class, () -> failure);
+    }
+
+    @Override
+    public void onAbandoned(final long sessionId, final long correlationId)
+    {
+        // A client notices the loss of its connection.
+        if (sessionId == commands.sessionId())
+        {
+            commands.onEnded(correlationId, CommandOutcome.UNKNOWN);
+        }
+    }
+
+    @Override
+    public void onMalformed(final long index, final long term, final int payloadLength)
+    {
+        refusedCount++;
+        skippedEntries.report(ClusterException.class, () -> new ClusterException(
+            "entry " + index + " of term " + term + " is too short for its type, so every member skips it. No " +
+            "correct leader writes such an entry: keep the output of \"ukehi wal dump\", and check the member that " +
+            "led in that term"));
+    }
+}

@@ -1,0 +1,401 @@
+package io.ukehi.node;
+
+import io.ukehi.client.Outcome;
+import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.http.DirectorySpace;
+import io.ukehi.internal.http.HttpAccess;
+import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.http.HttpEndpoint;
+import io.ukehi.internal.http.HttpToken;
+import io.ukehi.internal.http.Metrics;
+import io.ukehi.internal.http.ServedMember;
+import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.timing.LatencyHistogram;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A node as its HTTP endpoint shows it. It reads counters, and asks the duty cycle for values of one moment. Any
+ * thread.
+ */
+final class ServedNode implements ServedMember
+{
+    private static final long REPORT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CATCH_UP_POLL_MS = 5;
+    /** Less than the endpoint gives a request. */
+    private static final long ADMIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
+
+    private final NodeContext context;
+    private final NodeParts parts;
+    private final NodeCounters counters;
+
+    /** All counters at one moment, and what has no counter. Another thread makes it, the duty cycle fills it. */
+    private static final class Report
+    {
+        private static final NodeCounters.Kind[] KINDS = NodeCounters.Kind.values();
+
+        private final long[] values = new long[KINDS.length];
+        private final int[] memberIds;
+        /** If the node leads: up to which index each member's log is durable, as far as known. */
+        final long[] memberIndexes;
+        /** If the node leads: whether each other member was heard within an election timeout. */
+        final boolean[] isMemberHeard;
+        private final CountDownLatch filled = new CountDownLatch(1);
+        /** Of the state at the applied index. */
+        long stateDigest;
+        /** Random number of the cluster, 0 if none has begun. */
+        long clusterIdentity;
+
+        /** @param memberIds about which the report is. */
+        Report(final int... memberIds)
+        {
+            this.memberIds = memberIds;
+            this.memberIndexes = new long[memberIds.length];
+            this.isMemberHeard = new boolean[memberIds.length];
+        }
+
+        /** Duty-cycle thread, after it has set the counters. */
+        void fill(final NodeCounters counters, final Replica replica)
+        {
+            for (int i = 0; i < KINDS.length; i++)
+            {
+                values[i] = counters.get(KINDS[i]);
+            }
+            final Raft raft = replica.raft();
+            stateDigest = replica.stateDigest();
+            clusterIdentity = raft.clusterIdentity();
+            for (int i = 0; i < memberIds.length; i++)
+            {
+                memberIndexes[i] = raft.matchIndex(memberIds[i]);
+                isMemberHeard[i] = raft.isHeard(memberIds[i]);
+            }
+            filled.countDown();
+        }
+
+        /** The thread that made it: whether it was filled in time. */
+        boolean await(final long timeoutNs) throws InterruptedException
+        {
+            return filled.await(timeoutNs, TimeUnit.NANOSECONDS);
+        }
+
+        long get(final NodeCounters.Kind kind)
+        {
+            return values[kind.ordinal()];
+        }
+    }
+
+    ServedNode(final NodeContext context, final NodeParts parts)
+    {
+        this.context = context;
+        this.parts = parts;
+        this.counters = parts.counters;
+    }
+
+    /**
+     * Opens the endpoint that the settings name. The node runs without it if its port is taken: it must not fail
+     * because nobody can watch it.
+     *
+     * @param member   to serve: a node, or all groups.
+     * @param security null if it is off. It may have the port already.
+     * @return null if there is none.
+     */
+    static HttpEndpoint open(
+        final NodeContext context, final ServedMember member, final DriverSecurity security, final ErrorLog errors)
+    {
+        if (!context.isHttpOn())
+        {
+            return null;
+        }
+        final InetSocketAddress address =
+            HttpAddress.parse(context.httpEndpoint(), context.own().clientPort());
+        try
+        {
+            final boolean isShared =
+                null != security && NodeSecurity.isShared(address, security.clientPort().address());
+            final InetAddress loopback = InetAddress.getLoopbackAddress();
+            final HttpEndpoint endpoint = new HttpEndpoint(
+                address, isShared ? new InetSocketAddress(loopback, 0) : address, member,
+                HttpAccess.of(HttpToken.read(context.httpToken(), new ArrayList<>()), context.httpHosts()),
+                "ukehi-node-" + context.memberId() + "-http");
+            if (isShared)
+            {
+                security.clientPort().passOn(address.getAddress(), new InetSocketAddress(loopback, endpoint.port()));
+            }
+            return endpoint;
+        }
+        catch (final IOException ex)
+        {
+            errors.onError(new IllegalStateException("member " + context.memberId() + " runs without its HTTP " +
+                "endpoint, because it cannot listen at " + address.getHostString() + ":" + address.getPort() + " (" +
+                ex.getMessage() + "). Set " + NodeContext.HTTP_ENDPOINT_PROP_NAME + " to another address, or to " +
+                HttpAddress.OFF, ex));
+            return null;
+        }
+    }
+
+    private NodeRole role()
+    {
+        return NodeRole.get((short)counters.get(NodeCounters.Kind.ROLE));
+    }
+
+    @Override
+    public String livenessProblem()
+    {
+        return NodeRole.STOPPED == role() ? "the member has stopped" : null;
+    }
+
+    @Override
+    public String readinessProblem() throws InterruptedException
+    {
+        final Report report = report();
+        if (null == report)
+        {
+            return "the member does not answer";
+        }
+        if (parts.storage.log.isFull())
+        {
+            return "the member's disk is full: make room for its data directory";
+        }
+        final NodeRole role = role();
+        if (NodeRole.LEADER != role && NodeRole.FOLLOWER != role)
+        {
+            return "the member is " + nameOf(role);
+        }
+        if (report.get(NodeCounters.Kind.LEADER_ID) <= 0)
+        {
+            return "the member knows no leader";
+        }
+        return hasCaughtUp(report.get(NodeCounters.Kind.LEADER_COMMIT_INDEX)) ?
+            null : "the member has not caught up with the leader";
+    }
+
+    /** A member is always some entries behind under load. What is committed now must soon be applied here. */
+    private boolean hasCaughtUp(final long index) throws InterruptedException
+    {
+        final long deadlineNs = System.nanoTime() + CATCH_UP_TIMEOUT_NS;
+        while (counters.get(NodeCounters.Kind.APPLIED_INDEX) < index)
+        {
+            if (System.nanoTime() - deadlineNs > 0)
+            {
+                return false;
+            }
+            Thread.sleep(CATCH_UP_POLL_MS);
+        }
+        return true;
+    }
+
+    /** Null if the duty cycle does not answer, or does not run yet. */
+    private Report report(final int... memberIds) throws InterruptedException
+    {
+        final NodeAgent agent = parts.agent;
+        if (null == agent)
+        {
+            return null;
+        }
+        final Report report = new Report(memberIds);
+        agent.execute(replica -> report.fill(counters, replica));
+        parts.wake();
+        return report.await(REPORT_TIMEOUT_NS) ? report : null;
+    }
+
+    @Override
+    public Map<String, Object> status() throws InterruptedException
+    {
+        final Report report = report();
+        if (null == report)
+        {
+            return null;
+        }
+        final Map<String, Object> status = new LinkedHashMap<>();
+        status.put("memberId", context.memberId());
+        status.put("clusterId", context.clusterId());
+        status.put("groupId", context.groupId());
+        status.put("clusterIdentity", hex(report.clusterIdentity));
+        for (final NodeCounters.Kind kind : NodeCounters.Kind.values())
+        {
+            status.put(camelCase(kind.label()), report.get(kind));
+        }
+        status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
+        status.put("isDiskFull", parts.storage.log.isFull());
+        final DriverSecurity security = parts.aeron.security;
+        if (null != security && security.isPlainAllowed())
+        {
+            status.put("plainSender", security.plainSender());
+            status.put("plainSilenceSeconds", security.plainSilenceSeconds());
+        }
+        status.put("stateDigest", hex(report.stateDigest));
+        status.put("commitTimes", valuesOf(parts.agent.commitTimes()));
+        status.put("forceTimes", valuesOf(parts.storage.log.fsyncTimes()));
+        return status;
+    }
+
+    /** Events by their longest duration. The last number has no bound. */
+    private static Map<String, Object> valuesOf(final LatencyHistogram durations)
+    {
+        final List<Long> bounds = new ArrayList<>();
+        final List<Long> counts = new ArrayList<>();
+        for (int i = 0; i < LatencyHistogram.bucketCount(); i++)
+        {
+            bounds.add(LatencyHistogram.boundNs(i));
+            counts.add(durations.count(i));
+        }
+        return Map.of("boundsNs", bounds.subList(0, bounds.size() - 1), "counts", counts);
+    }
+
+    @Override
+    public List<Neighbour> neighbours() throws InterruptedException
+    {
+        final NodeAgent agent = parts.agent;
+        final Configuration members = null == agent ? Configuration.NONE : agent.member.configuration();
+        final int[] ids = members.members();
+        final Report report = report(ids);
+        final List<Neighbour> neighbours = new ArrayList<>();
+        for (int i = 0; i < ids.length; i++)
+        {
+            final NodeAddress address = NodeAddress.of(ids[i], members.endpoint(ids[i]));
+            final Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("address", members.endpoint(ids[i]));
+            facts.put("state", MemberChanges.stateOf(members, ids[i]));
+            final boolean isKnown = null != report && ids[i] != context.memberId() &&
+                NodeRole.LEADER.value() == report.get(NodeCounters.Kind.ROLE);
+            facts.put("durableIndex", isKnown ? report.memberIndexes[i] : null);
+            facts.put("isHeard", isKnown ? report.isMemberHeard[i] : null);
+            if (null != address)
+            {
+                neighbours.add(new Neighbour(ids[i], address.host(), address.clientPort(), facts));
+            }
+        }
+        return neighbours;
+    }
+
+    @Override
+    public List<Map<String, Object>> events()
+    {
+        return parts.events.newest().stream().map(event -> Map.<String, Object>of(
+            "timeMs", event.timeMs(), "level", event.level(), "text", event.text(), "count", event.count())).toList();
+    }
+
+    @Override
+    public Outcome administer(final AdminOperation operation, final int memberId, final String address)
+        throws InterruptedException
+    {
+        final CompletableFuture<AdminResult> answer = parts.requests.ask(operation, memberId, address);
+        parts.wake();
+        try
+        {
+            final AdminResult result = answer.get(ADMIN_TIMEOUT_NS, TimeUnit.NANOSECONDS);
+            final String code = result.code().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            return new Outcome(result.isSuccess(), result.text().isEmpty() ? code : code + ": " + result.text());
+        }
+        catch (final TimeoutException ignore)
+        {
+            return new Outcome(true, "under way: repeat the request to learn its outcome");
+        }
+        catch (final ExecutionException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    @Override
+    public Backup backUp(final long index) throws InterruptedException
+    {
+        return new NodeBackup(context, parts).open(index);
+    }
+
+    /** As text, because many programs would read such a random number of 64 bits as a double. */
+    private static String hex(final long value)
+    {
+        return String.format("%016x", value);
+    }
+
+    private static String nameOf(final NodeRole role)
+    {
+        return role.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String camelCase(final String label)
+    {
+        final StringBuilder name = new StringBuilder();
+        for (final String word : label.split("-"))
+        {
+            name.append(name.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1));
+        }
+        return name.toString();
+    }
+
+    @Override
+    public void measure(final Metrics metrics)
+    {
+        metrics.info("ukehi_member_info", "Ids of the member",
+            "member", Integer.toString(context.memberId()), "cluster", Long.toString(context.clusterId()),
+            "group", Integer.toString(context.groupId()));
+        counters.measure(metrics);
+        parts.aeron.memory.measure(metrics);
+        metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());
+        metrics.counters(
+            "ukehi_messages_dropped", "Invalid messages dropped, by reason", "reason", parts.dropCounts());
+        metrics.gauge("ukehi_command_queue_bytes",
+            "Commands of the embedding program that wait for the duty cycle", parts.commands.queuedLength());
+        final NodeAgent agent = parts.agent;
+        if (null != agent)
+        {
+            metrics.counters("ukehi_messages_refused", "Messages of members that break the consensus rules, by reason",
+                "reason", agent.member.events.refusals.counts());
+            final Configuration members = agent.member.configuration();
+            metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
+                Map.of(hex(members.identity()), (double)members.voters().length));
+            metrics.histogram("ukehi_commit_duration_seconds",
+                "Time in which this leader committed commands", agent.commitTimes());
+        }
+        final SegmentedLog log = parts.storage.log;
+        if (null != log)
+        {
+            metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
+            metrics.histogram("ukehi_force_duration_seconds",
+                "Time in which the disk made a batch of entries durable", log.fsyncTimes());
+            metrics.gauge("ukehi_force_pause_seconds",
+                "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
+                log.forcePauseNs() / 1e9);
+        }
+        addSpace("disk", "the data directory",
+            DirectorySpace.of(Path.of(context.dataDirectoryName())), metrics);
+        if (0 == context.streamGroup())
+        {
+            // All groups share it.
+            addSpace("shared_memory", "the media driver",
+                DirectorySpace.of(Path.of(context.aeronDirectoryName())), metrics);
+        }
+    }
+
+    private static void addSpace(
+        final String name, final String what, final DirectorySpace space, final Metrics metrics)
+    {
+        if (null != space)
+        {
+            metrics.gauge("ukehi_" + name + "_used_bytes", "Length of the files of " + what, space.usedLength());
+            metrics.gauge("ukehi_" + name + "_free_bytes", "Free space where " + what + " is", space.freeLength());
+            metrics.gauge("ukehi_" + name + "_size_bytes", "All space where " + what + " is", space.totalLength());
+        }
+    }
+}

@@ -1,0 +1,374 @@
+package io.ukehi.internal.cli;
+
+import io.aeron.CommonContext;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.common.SecondsConverter;
+import io.ukehi.internal.cli.load.FsyncProbe;
+import io.ukehi.internal.cli.load.LoadGenerator;
+import io.ukehi.internal.cli.load.LoadObserver;
+import io.ukehi.internal.cli.trial.DemoLoad;
+import io.ukehi.internal.cli.trial.DemoVerifier;
+import io.ukehi.internal.cli.trial.DemoWrites;
+import io.ukehi.internal.cli.trial.ScratchDirectory;
+import io.ukehi.internal.cli.trial.TrialCluster;
+import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.log.Durability;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code ukehi demo}: kills the leader of three processes under load, and checks that nothing was lost. */
+@Command(
+    name = "demo",
+    description = "Runs a cluster of three processes under load, kills its leader in the middle, and checks that " +
+        "no acknowledged write is lost. Exit code 0 only then.")
+final class DemoCommand implements Callable<Integer>, LoadObserver
+{
+    private static final int SIZE = 3;
+    private static final int MAX_VALUE_LENGTH = 65_536;
+    private static final int MAX_COMMAND_LENGTH = MAX_VALUE_LENGTH + 1024;
+    /** The members share a disk. Forces of all three one after the other would keep it busy all the time. */
+    private static final String FSYNC_PAUSE = "500us";
+    private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
+    private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99, 100};
+    private static final long RESTART_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Writes that are due within this time are sent together. */
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    @Option(
+        names = "--duration",
+        paramLabel = "SECONDS",
+        converter = SecondsConverter.class,
+        description = "How long the load runs. Default: ${DEFAULT-VALUE}.",
+        defaultValue = "15")
+    private int durationSeconds;
+
+    @Option(
+        names = "--warm-up",
+        paramLabel = "SECONDS",
+        converter = SecondsConverter.class,
+        description = "How long the load runs before that, while the JVMs compile their code. These writes are " +
+            "checked like all others, but not timed. Default: ${DEFAULT-VALUE}.",
+        defaultValue = "10")
+    private int warmUpSeconds;
+
+    @Option(
+        names = "--rate",
+        paramLabel = "PER_SECOND",
+        description = "Writes due each second. Default: ${DEFAULT-VALUE}.",
+        defaultValue = "10000")
+    private int rate;
+
+    @Option(
+        names = "--outstanding",
+        paramLabel = "N",
+        description = "Keeps this many writes under way, instead of a rate.")
+    private int outstanding;
+
+    @Option(
+        names = "--durability",
+        paramLabel = "LEVEL",
+        description = "ASYNC, BATCH or EVERY. Default: ${DEFAULT-VALUE}.",
+        defaultValue = "BATCH")
+    private Durability durability;
+
+    @Option(
+        names = "--value-length",
+        paramLabel = "BYTES",
+        description = "Length of each value. Default: ${DEFAULT-VALUE}.",
+        defaultValue = "64")
+    private int valueLength;
+
+    @Option(
+        names = "--directory",
+        paramLabel = "DIRECTORY",
+        description = "Directory of the logs, on a disk: empty, new, or left by an earlier run. Default: " +
+            "${DEFAULT-VALUE}.",
+        defaultValue = "ukehi-data/demo")
+    private Path directory;
+
+    @Option(names = "--keep", description = "Keeps the directory.")
+    private boolean isKept;
+
+    @Option(names = "--no-kill", description = "Leaves the leader alive.")
+    private boolean isPeaceful;
+
+    @Mixin
+    private Output output;
+
+    /** Latencies since the last line. */
+    private final Histogram recent = new Histogram(LoadGenerator.LONGEST_NS, 3);
+    private Histogram latencies;
+    private long fsyncNs;
+    private UkehiClient client;
+    private DemoLoad load;
+    private TrialCluster cluster;
+    private long beganNs;
+    private long killedNs;
+    private int killedId;
+    private boolean isRestarted;
+    private long lineNs;
+    private long lineCount;
+    private boolean isTimed;
+    private long acknowledgedNs;
+    /** Longest time without an acknowledgement since the kill. */
+    private long longestGapNs;
+
+    @Override
+    public Integer call() throws IOException
+    {
+        checkOptions();
+        output.explain();
+        try (ScratchDirectory scratch = ScratchDirectory.open(directory);
+            DriverDirectory driverDirectory = DriverDirectory.create(
+                CommonContext.getAeronDirectoryName(), 3 * TrialCluster.DRIVER_LENGTH);
+            TrialCluster members = new TrialCluster(SIZE, scratch.path(), driverDirectory.name(), durability, null))
+        {
+            if (isKept)
+            {
+                scratch.keep();
+                System.out.println("logs and output of the members stay in " + directory);
+            }
+            cluster = members;
+            // So the members soon use all their memory a second time. On some virtual machines the first touch of each
+            // page takes 10 us.
+            cluster.setting("ukehi.force.pause", FSYNC_PAUSE)
+                .setting("ukehi.segment.length", SEGMENT_LENGTH)
+                .setting("ukehi.max.command.length", MAX_COMMAND_LENGTH)
+                .setting("ukehi.max.append.length", MAX_COMMAND_LENGTH);
+            fsyncNs = Durability.ASYNC == durability ? 0 : FsyncProbe.medianNs(scratch.path());
+            return run(driverDirectory.name());
+        }
+    }
+
+    private void checkOptions()
+    {
+        if (durationSeconds < 1 || warmUpSeconds < 0 || rate < 1 || outstanding < 0 || outstanding > 1 << 15 ||
+            valueLength < 0 || valueLength > MAX_VALUE_LENGTH ||
+            rate * ((long)warmUpSeconds + durationSeconds) > Integer.MAX_VALUE)
+        {
+            throw new IllegalStateException(
+                "--duration and --rate must be 1 or more, --warm-up 0 or more, and together " +
+                "write less than 2^31 values; --value-length must be 0 to 65536, --outstanding 1 to 32768");
+        }
+    }
+
+    private int run(final String aeronDirectory) throws IOException
+    {
+        System.out.printf("%d members, a process each, on loopback UDP; logs in %s, durability %s%n",
+            SIZE, directory, durability);
+        System.out.println("in a browser: " + cluster.page(1));
+        final long startNs = System.nanoTime();
+        cluster.startAll();
+        try (UkehiClient connected = UkehiClient.connect(new ClientContext()
+            .embeddedDriver(true)
+            .useDriverInvoker(true)
+            .aeronDirectoryName(aeronDirectory)
+            .endpoints(cluster.endpoints())
+            .maxCommandLength(MAX_COMMAND_LENGTH)
+            .connectTimeoutNs(TimeUnit.SECONDS.toNanos(30))
+            .messageTimeoutNs(TimeUnit.SECONDS.toNanos(5))))
+        {
+            client = connected;
+            load = new DemoLoad(client, valueLength);
+            System.out.printf("member %d leads %.1f s after the first process was started%n",
+                client.leaderId(), (System.nanoTime() - startNs) / 1e9);
+            if (warmUpSeconds > 0)
+            {
+                System.out.printf("warm-up of %d s: these writes are checked, not timed%n%n", warmUpSeconds);
+            }
+            System.out.printf(
+                "%6s %10s %10s %10s %10s  %s%n", "time", "writes/s", "p50 us", "p99 us", "leader", "term");
+            drive();
+            return verify();
+        }
+    }
+
+    private void drive() throws IOException
+    {
+        final LoadGenerator generator = load
+            .generator(0 == outstanding ? new SleepingIdleStrategy(PAUSE_NS) : client.idleStrategy(), this)
+            .drainNs(DRAIN_NS);
+        final long warmUpNs = TimeUnit.SECONDS.toNanos(warmUpSeconds);
+        final long durationNs = TimeUnit.SECONDS.toNanos(durationSeconds);
+        latencies = (0 == outstanding ? generator.openLoop(rate, warmUpNs, durationNs) :
+            generator.closedLoop(outstanding, warmUpNs, durationNs)).histogram();
+        load.close();
+        if (0 != killedId && !isRestarted)
+        {
+            restart();
+        }
+    }
+
+    @Override
+    public void onBegin(final long fromNs, final boolean isWarmUp)
+    {
+        isTimed = !isWarmUp;
+        beganNs = fromNs;
+        lineNs = fromNs;
+        recent.reset();
+    }
+
+    @Override
+    public void onEcho(final long index, final long dueNs, final long nowNs, final boolean isMeasured)
+    {
+        recent.recordValue(Math.min(nowNs - dueNs, LoadGenerator.LONGEST_NS));
+        if (0 != killedId)
+        {
+            longestGapNs = Math.max(longestGapNs, Math.min(nowNs - acknowledgedNs, nowNs - killedNs));
+        }
+        acknowledgedNs = nowNs;
+    }
+
+    @Override
+    public boolean onTick(final long nowNs)
+    {
+        try
+        {
+            if (isTimed)
+            {
+                followPlan(nowNs);
+            }
+        }
+        catch (final IOException ex)
+        {
+            LangUtil.rethrowUnchecked(ex);
+        }
+        return true;
+    }
+
+    private void followPlan(final long nowNs) throws IOException
+    {
+        if (nowNs - beganNs >= TimeUnit.SECONDS.toNanos(lineCount + 1))
+        {
+            printLine(nowNs);
+            cluster.checkRunning();
+        }
+        if (!isPeaceful && 0 == killedId && client.leaderId() > 0 &&
+            nowNs - beganNs >= TimeUnit.SECONDS.toNanos(durationSeconds) / 2)
+        {
+            killLeader();
+        }
+        if (0 != killedId && !isRestarted && nowNs - killedNs > RESTART_DELAY_NS)
+        {
+            restart();
+        }
+    }
+
+    private void killLeader()
+    {
+        killedId = client.leaderId();
+        cluster.kill(killedId);
+        killedNs = System.nanoTime();
+        System.out.printf("%5.1fs  SIGKILL to member %d, the leader%n", (killedNs - beganNs) / 1e9, killedId);
+    }
+
+    private void restart() throws IOException
+    {
+        isRestarted = true;
+        cluster.start(killedId);
+        System.out.printf("%5.1fs  member %d is started again%n", (System.nanoTime() - beganNs) / 1e9, killedId);
+    }
+
+    private void printLine(final long nowNs)
+    {
+        System.out.printf("%5.0fs %10.0f %10s %10s %10s  %d%n",
+            (nowNs - beganNs) / 1e9,
+            recent.getTotalCount() * 1e9 / (nowNs - lineNs),
+            recent.getTotalCount() > 0 ? micros(recent.getValueAtPercentile(50)) : "-",
+            recent.getTotalCount() > 0 ? micros(recent.getValueAtPercentile(99)) : "-",
+            load.leaderText(),
+            client.term());
+        recent.reset();
+        lineNs = nowNs;
+        lineCount = TimeUnit.NANOSECONDS.toSeconds(nowNs - beganNs);
+    }
+
+    private static String micros(final long ns)
+    {
+        return String.format("%,.0f", ns / 1e3);
+    }
+
+    private int verify()
+    {
+        System.out.println();
+        final DemoVerifier verifier = new DemoVerifier(client);
+        final DemoWrites writes = load.writes();
+        verifier.readAll(writes);
+        final ClusterStatus status = verifier.awaitEqual();
+        StatusCommand.print(status);
+        System.out.println();
+        printLatencies();
+        final long lost = writes.lostCount();
+        System.out.printf("%d writes were due, %d acknowledged, %d unknown (%d of them are there)%n",
+            load.sentCount, writes.acknowledgedCount(), writes.unknownCount(), writes.foundUnknownCount);
+        final long unsentCount =
+            (0 == outstanding ? rate : 0) * ((long)warmUpSeconds + durationSeconds) - load.sentCount;
+        if (unsentCount > 0)
+        {
+            System.out.printf(
+                "%d more were due, but the members did not take so many: choose a lower --rate%n", unsentCount);
+        }
+        if (0 != killedId)
+        {
+            System.out.printf("no write was acknowledged for %d ms after the leader was killed%n",
+                TimeUnit.NANOSECONDS.toMillis(longestGapNs));
+        }
+        System.out.printf("%d acknowledged writes lost, %d wrong values, %d writes that nobody made, " +
+            "%d that the store refused%n", lost, writes.wrongCount, writes.ghostCount, load.badReplyCount);
+        final boolean isEqual = printEquality(status);
+        final boolean isGood = 0 == lost && 0 == writes.wrongCount && 0 == writes.ghostCount &&
+            0 == load.badReplyCount && isEqual && writes.acknowledgedCount() > 0;
+        if (output.isJson())
+        {
+            output.printObject("isGood", isGood, "acknowledged", writes.acknowledgedCount(), "unknown",
+                writes.unknownCount(), "lost", lost, "wrong", writes.wrongCount, "isEqual", isEqual,
+                "p50Ns", latencies.getValueAtPercentile(50), "p99Ns", latencies.getValueAtPercentile(99),
+                "outageNs", 0 == killedId ? null : longestGapNs);
+        }
+        return isGood ? 0 : 1;
+    }
+
+    /** Prints and returns whether all members have the same state. */
+    static boolean printEquality(final ClusterStatus status)
+    {
+        final boolean isEqual = DemoVerifier.hasEqualDigests(status);
+        System.out.println(isEqual ?
+            "the digests of all members are equal" : "THE MEMBERS DIFFER, or did not catch up in time");
+        return isEqual;
+    }
+
+    private void printLatencies()
+    {
+        System.out.println("latency of acknowledged writes, from when they were due (us, " +
+            (0 == outstanding ? rate + " writes/s)" : outstanding + " under way)"));
+        for (final double percentile : PERCENTILES)
+        {
+            System.out.printf("  %-7s %12s%n", 100 == percentile ? "max" : "p" + trim(percentile),
+                micros(latencies.getValueAtPercentile(percentile)));
+        }
+        if (fsyncNs > 0)
+        {
+            System.out.printf("  %s us is what one fdatasync takes on this disk (median, before the members started)%n",
+                micros(fsyncNs));
+        }
+        System.out.println();
+    }
+
+    private static String trim(final double percentile)
+    {
+        return percentile == Math.rint(percentile) ?
+            Long.toString(Math.round(percentile)) : Double.toString(percentile);
+    }
+}
