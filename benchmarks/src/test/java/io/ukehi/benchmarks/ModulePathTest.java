@@ -135,7 +135,7 @@ class ModulePathTest
             Path.of("../engine/src/test/java/io/ukehi/example/EmbeddingExample.java")));
         assertEquals("", compile());
 
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         final Path output = directory.resolve("output");
         final Process process = new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

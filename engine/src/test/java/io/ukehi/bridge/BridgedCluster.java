@@ -39,7 +39,7 @@ final class BridgedCluster implements AutoCloseable
     final List<Throwable> errors = new CopyOnWriteArrayList<>();
     final String members;
     /** Of two gateways. */
-    final int[] ingressPorts = FreePorts.draw(2);
+    final int[] ingressPorts = FreePorts.pick(2);
     final List<Client> clients = new ArrayList<>();
     final MediaDriver driver;
     final Aeron aeron;
@@ -124,7 +124,7 @@ final class BridgedCluster implements AutoCloseable
     BridgedCluster(final Path directory, final int size)
     {
         this.directory = directory;
-        final int[] ports = FreePorts.draw(2 * size);
+        final int[] ports = FreePorts.pick(2 * size);
         members = IntStream.rangeClosed(1, size)
             .mapToObj(id -> id + "=localhost:" + ports[2 * id - 2] + ":" + ports[2 * id - 1])
             .collect(Collectors.joining(","));

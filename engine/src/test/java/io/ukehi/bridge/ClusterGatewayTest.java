@@ -270,7 +270,7 @@ class ClusterGatewayTest
     {
         start(1, context -> context);
         cluster.closedLater(ClusterGateway.launch(
-            cluster.gatewayContext(0), new ClientContext().endpoints("1=localhost:" + FreePorts.draw(1)[0])));
+            cluster.gatewayContext(0), new ClientContext().endpoints("1=localhost:" + FreePorts.pick(1)[0])));
         cluster.gateway(cluster.gatewayContext(1));
         final Client client = cluster.connect(cluster.toGateway());
         assertEquals(1, client.cluster.leaderMemberId());

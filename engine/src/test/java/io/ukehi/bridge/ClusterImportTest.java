@@ -79,7 +79,7 @@ class ClusterImportTest
         cluster = new BridgedCluster(directory, 1);
         old = directory.resolve("old");
         final String aeron = old.resolve("driver").toString();
-        final int[] ports = FreePorts.draw(4);
+        final int[] ports = FreePorts.pick(4);
         final AeronArchive.Context archive = new AeronArchive.Context()
             .controlRequestChannel("aeron:ipc?term-length=64k").controlResponseChannel("aeron:ipc?term-length=64k");
         try (ClusteredMediaDriver member = ClusteredMediaDriver.launch(

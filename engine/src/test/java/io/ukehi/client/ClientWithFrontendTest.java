@@ -61,7 +61,7 @@ class ClientWithFrontendTest implements IdleStrategy
         Member(final Aeron aeron, final int id)
         {
             this.id = id;
-            port = FreePorts.draw();
+            port = FreePorts.pick();
             final ClientFrontendConfig config = new ClientFrontendConfig(7, 3, id);
             config.ingressChannel = "aeron:udp?endpoint=localhost:" + port;
             frontend = new ClientFrontend(new AeronFrontendPort(aeron, config, null), config, drops, null);

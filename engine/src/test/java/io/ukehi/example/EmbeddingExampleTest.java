@@ -78,7 +78,7 @@ class EmbeddingExampleTest
     @Timeout(60)
     void shouldKeepAStock(@TempDir final Path directory) throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         try (UkehiNode node = UkehiNode.launch(
             EmbeddingExample.context(1, "1=localhost:" + ports[0] + ":" + ports[1])
                 .segmentLength(2 * 1024 * 1024)

@@ -150,7 +150,7 @@ class LockFailoverTest
     {
         for (int id = 1; id <= SIZE; id++)
         {
-            final int[] ports = FreePorts.draw(2);
+            final int[] ports = FreePorts.pick(2);
             final String separator = 1 == id ? "" : ",";
             members += separator + id + "=localhost:" + ports[0] + ":" + ports[1];
             endpoints += separator + id + "=localhost:" + ports[1];

@@ -144,7 +144,7 @@ class PartitioningExampleTest
     private static UkehiNode launch(final Path directory, final String name, final Map<String, String> endpoints)
         throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         endpoints.put(name, "1=localhost:" + ports[1]);
         final UkehiNode node = UkehiNode.launch(new NodeContext()
             .memberId(1)
@@ -181,7 +181,7 @@ class PartitioningExampleTest
     @Timeout(120)
     void shouldPutAKeyIntoItsGroup(@TempDir final Path directory) throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         try (UkehiGroups groups = GroupsExample.launch(
             2, 1, "1=localhost:" + ports[0] + ":" + ports[1], directory.resolve("data").toString()))
         {

@@ -87,7 +87,7 @@ class ReadModelPageTest
     @ValueSource(ints = {2, 3})
     void shouldFollowThePricesThoughItIsStartedAgain(final int seed) throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         final Map<String, Long> prices = new TreeMap<>();
         final Random random = new Random(seed);
         try (UkehiNode node = UkehiNode.launch(new NodeContext()

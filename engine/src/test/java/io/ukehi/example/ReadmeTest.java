@@ -27,7 +27,7 @@ class ReadmeTest
         final String program = between("```java\n", "```");
         assertTrue(program.lines().count() <= 10, program);
         // Other tests may use the default ports.
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         Files.writeString(directory.resolve("Hello.java"),
             program.replace("alone()", "alone().members(\"1=localhost:" + ports[0] + ":" + ports[1] + "\")"));
         final String shown = between("\njava ", "\n");

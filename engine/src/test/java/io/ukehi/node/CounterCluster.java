@@ -50,7 +50,7 @@ final class CounterCluster implements AutoCloseable
         this.size = size;
         processes = new Process[count + 1];
         runIds = new int[count + 1];
-        ports = FreePorts.draw(2 * count);
+        ports = FreePorts.pick(2 * count);
         driver = MediaDriver.launch(new MediaDriver.Context()
             .aeronDirectoryName(driverDirectory)
             .threadingMode(ThreadingMode.SHARED)

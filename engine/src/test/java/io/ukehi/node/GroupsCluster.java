@@ -29,7 +29,7 @@ final class GroupsCluster implements AutoCloseable
         this.directory = directory;
         this.groupCount = groupCount;
         members = new UkehiGroups[size + 1];
-        ports = FreePorts.draw(2 * size);
+        ports = FreePorts.pick(2 * size);
     }
 
     GroupsCluster settings(final UnaryOperator<NodeContext> more)

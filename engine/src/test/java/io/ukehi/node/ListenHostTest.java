@@ -28,7 +28,7 @@ class ListenHostTest
     /** Of no machine: reserved for documentation. */
     private static final String ANNOUNCED = "192.0.2.1";
 
-    private final int[] ports = FreePorts.draw(2);
+    private final int[] ports = FreePorts.pick(2);
 
     @TempDir
     private Path directory;

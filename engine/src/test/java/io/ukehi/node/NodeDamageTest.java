@@ -63,7 +63,7 @@ class NodeDamageTest
         }
         for (int id = 1; id <= 3; id++)
         {
-            assertTrue(WalReader.inspect(directory.resolve("node-" + id)).isSound());
+            assertTrue(WalReader.inspect(directory.resolve("node-" + id)).isValid());
         }
     }
 
@@ -83,8 +83,8 @@ class NodeDamageTest
             assertTrue(report.matches("entry [0-9]+ of the log is damaged on the disk of member " + damaged + ".*"),
                 report);
         }
-        assertTrue(WalReader.inspect(directory.resolve("node-1")).isSound());
-        assertTrue(WalReader.inspect(directory.resolve("node-2")).isSound());
+        assertTrue(WalReader.inspect(directory.resolve("node-1")).isValid());
+        assertTrue(WalReader.inspect(directory.resolve("node-2")).isValid());
     }
 
     /** A follower, so that no leader has to be found anew. */

@@ -77,7 +77,7 @@ class OlderDirectoryTest
         for (int id = 1; id <= 2; id++)
         {
             final Path node = directory.resolve("node-" + id);
-            assertTrue(WalReader.inspect(node).isSound());
+            assertTrue(WalReader.inspect(node).isValid());
             assertTrue(WalReader.inspect(node).hasOlder());
             assertUnchanged(name, node);
         }

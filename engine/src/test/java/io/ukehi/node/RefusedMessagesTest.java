@@ -27,7 +27,7 @@ class RefusedMessagesTest
     @Test
     void shouldReportAndCountWhenThereAreTwoLeadersOfOneTermInAFloodOfOtherRefusals() throws Exception
     {
-        final String endpoint = "localhost:" + FreePorts.draw();
+        final String endpoint = "localhost:" + FreePorts.pick();
         final TestCluster cluster = new TestCluster(directory, 1);
         final NodeContext context = cluster.context(1).httpEndpoint(endpoint);
         context.conclude();

@@ -138,7 +138,7 @@ class RulesVersionTest
             final UkehiNode older = cluster.start(3);
             Await.await(() -> null != older.failure());
             assertTrue(older.failure().getMessage().contains(
-                "follows version 2 of the state machine's rules, and this program knows versions up to 1"),
+                "uses state machine version 2, but this program knows only versions up to 1"),
                 older.failure().getMessage());
             assertEquals(2, ((UnknownRulesException)older.failure()).version());
             add(cluster.awaitSomeLeader(), 1000);

@@ -395,7 +395,7 @@ class SecurityTest
         final StateMachine recorder = (header, buffer, offset, length, reply) -> senders.add(header.client());
         final UkehiNode node = start(1, context -> secure(context).stateMachine(recorder));
         // Each gets its own answers at an address that the one before has used.
-        final String address = "127.0.0.1:" + FreePorts.draw(1)[0];
+        final String address = "127.0.0.1:" + FreePorts.pick(1)[0];
         for (final ClientContext context : List.of(
             client("shop").responseChannel(address), client("ops").responseChannel(address),
             new ClientContext().endpoints("1=ipc").aeronDirectoryName(node.context().aeronDirectoryName())))
@@ -476,7 +476,7 @@ class SecurityTest
     @Test
     void shouldServeSeveralGroupsWithOneSetOfKeys() throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         own(UkehiGroups.launch(id -> secure(new NodeContext().memberId(1)).groups(2)
             .members("1=localhost:" + ports[0] + ":" + ports[1]).segmentLength(2 * 1024 * 1024)
             .dataDirectory(directory.resolve("groups")).stateMachine(new KvStateMachine())));

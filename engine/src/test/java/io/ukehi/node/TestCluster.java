@@ -43,7 +43,7 @@ public final class TestCluster implements AutoCloseable
         this.nodes = new UkehiNode[count + 1];
         this.isJoining = new boolean[count + 1];
         this.addresses = new String[count + 1];
-        final int[] ports = FreePorts.draw(2 * count);
+        final int[] ports = FreePorts.pick(2 * count);
         for (int id = 1; id <= count; id++)
         {
             addresses[id] = id + "=localhost:" + ports[2 * id - 2] + ":" + ports[2 * id - 1];
@@ -113,7 +113,7 @@ public final class TestCluster implements AutoCloseable
     /** Another address for a node, from its next start on. */
     String move(final int id) throws IOException
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         addresses[id] = id + "=localhost:" + ports[0] + ":" + ports[1];
         isJoining[id] = true;
         return addresses[id];

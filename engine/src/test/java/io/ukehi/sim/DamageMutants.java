@@ -13,7 +13,7 @@ final class DamageMutants
     {
         return List.of(
             new Mutant("a damaged snapshot is sent", 42, "internal/snapshot/SnapshotInput",
-                " || !parts[part].isSound(crc, manifest.index(), manifest.term(), next)", ""),
+                " || !parts[part].isValid(crc, manifest.index(), manifest.term(), next)", ""),
             new Mutant("a damaged snapshot is not replaced", 42, "internal/replica/SnapshotSchedule",
                 "if (!store.isNewestDamaged())", "if (true)"));
     }

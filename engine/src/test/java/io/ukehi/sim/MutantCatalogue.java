@@ -196,11 +196,11 @@ final class MutantCatalogue
         add(21, "what was durable before a cut counts as durable behind it", "internal/log/LogTruncation",
             "        sync.onDurable();\n        chain.onChanged();", "        chain.onChanged();");
         add(52, "a cut leaves the bytes in the file", "internal/log/LogTruncation",
-            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
-            "        segment.cut(index, cutAt);\n");
+            "        segment.file().write(end, segment.truncateFrom(index, end));\n        segment.file().fsync();\n",
+            "        segment.truncateFrom(index, end);\n");
         add(52, "a cut is not synced", "internal/log/LogTruncation",
-            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
-            "        segment.file().write(cutAt, segment.cut(index, cutAt));\n");
+            "        segment.file().write(end, segment.truncateFrom(index, end));\n        segment.file().fsync();\n",
+            "        segment.file().write(end, segment.truncateFrom(index, end));\n");
         add(52, "a cut begins without lowering the mark", "internal/log/LogTruncation",
             "        sync.fsyncMark();\n        removeAfter(keep);", "        removeAfter(keep);");
         add(52, "a cut leaves later segments behind", "internal/log/LogTruncation",

@@ -42,7 +42,7 @@ class SimDiskTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNFORCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNSYNCED"})
     void shouldKeepWhatWasSynced(final Storage.Mapping mapping)
     {
         final StorageFile file = file(mapping);
@@ -58,7 +58,7 @@ class SimDiskTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNFORCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"PRIVATE", "STAGED", "STAGED_UNSYNCED"})
     void shouldKeepAnySubsetOfTheSectorsThatWereNotSynced(final Storage.Mapping mapping)
     {
         final StorageFile file = file(mapping);

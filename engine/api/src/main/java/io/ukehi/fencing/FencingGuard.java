@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>
  * It has two checks, which may be mixed:
  * <ul>
- *   <li>{@link #tryAccept(long)} accepts a token that is not older than the highest one: for a lock holder, which
- *   writes many times under the token of its acquisition.</li>
- *   <li>{@link #tryAcceptOnce(long)} accepts only a newer token: for writes that each have their own token, such as the
- *   external effect of a command. It refuses a repeated write.</li>
+ *   <li>{@link #tryAccept(long)} accepts a token that is not older than the highest one. Use it for a lock holder,
+ *   which writes many times under the token of its acquisition.</li>
+ *   <li>{@link #tryAcceptOnce(long)} accepts only a newer token. Use it for writes that each have their own token, such
+ *   as the external effect of a command. It refuses a repeated write.</li>
  * </ul>
  * {@link FencingToken#NONE} is never accepted.
  * <p>
@@ -20,23 +20,24 @@ import java.util.concurrent.atomic.AtomicLong;
  * thread, lock or transaction. {@link FileFencingGuard} is a guard that survives its process. For several processes,
  * use a column of the protected table (see the page "Fencing" of the manual).
  * <p>
- * Lock-free: any thread may call any method, none blocks, none allocates. Tokens are accepted in their order. A call
- * repeats its attempt only if another one has raised the highest token meanwhile.
+ * The guard is lock-free: any thread may call any method, and no method blocks or allocates. Tokens are accepted in
+ * ascending order. A call repeats its attempt only if another one has raised the highest token meanwhile.
  */
 public final class FencingGuard
 {
     private final AtomicLong highest;
 
-    /** A guard that has seen no token: for a resource that lives no longer than this object. */
+    /** Creates a guard that has seen no token. Use it for a resource that lives no longer than this object. */
     public FencingGuard()
     {
         this(FencingToken.NONE);
     }
 
     /**
-     * A guard that continues from the highest token that the resource has stored.
+     * Creates a guard that continues from the highest token that the resource has stored.
      *
-     * @param highest token that the resource has ever accepted, {@link FencingToken#NONE} if it has accepted none.
+     * @param highest the highest token that the resource has ever accepted, {@link FencingToken#NONE} if it has
+     *                accepted none.
      */
     public FencingGuard(final long highest)
     {
@@ -46,7 +47,7 @@ public final class FencingGuard
     /**
      * Accepts a write if its token is not older than any seen before, and remembers the token.
      *
-     * @param token of the write, unsigned.
+     * @param token the token of the write, unsigned.
      * @return false if the token is stale or {@link FencingToken#NONE}. Then nothing has changed.
      */
     public boolean tryAccept(final long token)
@@ -58,7 +59,7 @@ public final class FencingGuard
      * Accepts a write that has its own token, if the token is newer than all seen before, and remembers it. At most one
      * call returns true for each token.
      *
-     * @param token of the write, unsigned.
+     * @param token the token of the write, unsigned.
      * @return false if the token is stale, was seen before, or is {@link FencingToken#NONE}. Then nothing has changed.
      */
     public boolean tryAcceptOnce(final long token)

@@ -1,10 +1,10 @@
 package io.ukehi.fencing;
 
 /**
- * A fencing token: a number that rises with every command of a cluster, over all leaders. With it a resource can refuse
- * late writes of former leaders and lock holders.
+ * A fencing token: a number that rises with every command of a cluster, even when the leader changes. With it a
+ * resource can refuse late writes of former leaders and lock holders.
  * <p>
- * Packed into a {@code long} and compared <b>unsigned</b>:
+ * A token is packed into a {@code long} and compared <b>unsigned</b>:
  * <pre>
  *   63            32 31             0
  *  +----------------+----------------+
@@ -20,7 +20,7 @@ public final class FencingToken
     /** No token: lower than every token that was ever issued. */
     public static final long NONE = 0L;
 
-    /** Highest term and highest sequence: 2<sup>32</sup> - 1. */
+    /** The highest term, and also the highest sequence: 2<sup>32</sup> - 1. */
     public static final long MAX_PART = 0xFFFF_FFFFL;
 
     private FencingToken()
@@ -30,8 +30,8 @@ public final class FencingToken
     /**
      * Packs a token.
      *
-     * @param term     0 to {@link #MAX_PART}.
-     * @param sequence 0 to {@link #MAX_PART}.
+     * @param term     the term, 0 to {@link #MAX_PART}.
+     * @param sequence the sequence within the term, 0 to {@link #MAX_PART}.
      * @return the token.
      * @throws IllegalArgumentException if a part is out of range.
      */
@@ -81,13 +81,13 @@ public final class FencingToken
         return token ^ Long.MIN_VALUE;
     }
 
-    /** The token of a number from {@link #toSigned(long)}. */
+    /** Returns the token for a result of {@link #toSigned(long)}. */
     public static long ofSigned(final long signed)
     {
         return signed ^ Long.MIN_VALUE;
     }
 
-    /** A readable form: {@code term.sequence}, decimal. Allocates. */
+    /** Formats a token as {@code term.sequence}, in decimal. This method allocates. */
     public static String format(final long token)
     {
         return term(token) + "." + sequence(token);

@@ -3,8 +3,8 @@ package io.ukehi.fencing;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Issues fencing tokens that always rise: also after a lower term, in a race between threads, and when the sequence of
- * a term has run out.
+ * Issues fencing tokens that always rise, even if a lower term is begun, if threads race, or when the sequence of a
+ * term has run out.
  * <p>
  * The state is the last token issued or observed. It is rebuilt from the log at start ({@link #observe(long)}), moved
  * to a leader's term when it is elected ({@link #beginTerm(long)}) and advanced by CAS ({@link #issue()}). Every method
@@ -18,16 +18,16 @@ public final class FencingTokenState
     private final AtomicLong last = new AtomicLong(FencingToken.NONE);
     private final long maxSequence;
 
-    /** Issues 2<sup>32</sup> - 1 tokens a term, with sequences from 1. */
+    /** Issues 2<sup>32</sup> - 1 tokens per term, with sequences from 1. */
     public FencingTokenState()
     {
         this(FencingToken.MAX_PART);
     }
 
     /**
-     * With a lower limit, so that tests can reach the end of a term without 2<sup>32</sup> writes.
+     * Sets a lower limit, so that tests can reach the end of a term without 2<sup>32</sup> writes.
      *
-     * @param maxSequence highest sequence to issue, 1 to {@link FencingToken#MAX_PART}.
+     * @param maxSequence the highest sequence to issue, 1 to {@link FencingToken#MAX_PART}.
      */
     public FencingTokenState(final long maxSequence)
     {
@@ -39,7 +39,7 @@ public final class FencingTokenState
     }
 
     /**
-     * The next token of the current term.
+     * Issues the next token of the current term.
      *
      * @return a token greater than every one issued or observed before, or {@link #EXHAUSTED} if the term has no
      * sequence left, in which case nothing has changed.
@@ -62,18 +62,18 @@ public final class FencingTokenState
     }
 
     /**
-     * Moves to a term: the next token issued is the first of it, unless tokens of this or a later term were seen
+     * Moves to a term: the next token issued is the first of that term, unless tokens of this or a later term were seen
      * already.
      *
-     * @param term of the leader that issues from now on, 1 to {@link FencingToken#MAX_PART}.
-     * @throws IllegalArgumentException if the term is too high. A cluster ends at term 2<sup>32</sup> - 1.
+     * @param term the term of the leader that issues from now on, 1 to {@link FencingToken#MAX_PART}.
+     * @throws IllegalArgumentException if the term is too high. A cluster cannot go beyond term 2<sup>32</sup> - 1.
      */
     public void beginTerm(final long term)
     {
         observe(FencingToken.of(term, 0));
     }
 
-    /** Records a token from another issuer. Later tokens from here are greater. */
+    /** Records a token from another issuer. The tokens that this object issues afterwards are greater. */
     public void observe(final long token)
     {
         long current = last.get();
@@ -89,7 +89,7 @@ public final class FencingTokenState
         return last.get();
     }
 
-    /** Number of tokens left in the current term. */
+    /** The number of tokens left in the current term. */
     public long remaining()
     {
         return Math.max(0, maxSequence - FencingToken.sequence(last.get()));

@@ -23,23 +23,24 @@ import java.util.zip.CRC32C;
  *  | magic | CRC32C|  token  u64   |   zeros up to 4096
  *  +-------+-------+---------------+
  * </pre>
- * Little-endian, in two copies at 0 and 4096 of a file of 8192 bytes, so that no page and no sector holds both. The
- * CRC32C covers the rest of the copy. A store writes and forces one copy, then the other. The higher token of the sound
- * copies counts, because tokens never fall. When the file is opened, it may have:
+ * The record is little-endian. It is stored in two copies, at offsets 0 and 4096 of a file of 8192 bytes, so that no
+ * page and no sector holds both. The CRC32C covers the rest of the copy. A store writes and fsyncs one copy, then the
+ * other. The higher token of the valid copies counts, because tokens never fall. When the file is opened, it may have:
  * <ul>
  *   <li>two equal copies: the token was stored;</li>
  *   <li>a token and the one before it: the power failed between the two writes. The newer one counts, although its
  *   acceptance was never reported;</li>
- *   <li>one sound copy: the other one was torn while it was written, or was damaged later. The sound one counts. If the
+ *   <li>one valid copy: the other one was torn while it was written, or was damaged later. The valid one counts. If the
  *   other was torn, its token was never reported; if it was damaged after a store, both had the same token;</li>
- *   <li>no sound copy: opening fails. An empty guard would accept a deposed writer.</li>
+ *   <li>no valid copy: opening fails. An empty guard would accept a deposed writer.</li>
  * </ul>
- * Opening writes the token durably to both copies. A missing guard is never created by {@link #open(Path)}, for the
- * same reason: use {@link #create(Path)} for a new resource only.
+ * Opening makes the token durable in both copies. {@link #open(Path)} never creates a missing guard, again because an
+ * empty guard would accept a deposed writer. Use {@link #create(Path)} for a new resource only.
  * <p>
- * A token that was accepted before costs nothing. A newer one costs two forces, 0.1 to 0.3 ms on a local disk. One
- * thread at a time may use the guard, the one that writes to the resource. A call from a second thread meanwhile fails.
- * The file is locked while it is open, so that two processes never guard with one file. No allocation after opening.
+ * A token that was accepted before costs nothing. A newer one costs two fsyncs, 0.1 to 0.3 ms on a local disk. Only one
+ * thread at a time may use the guard, namely the one that writes to the resource. A call from a second thread meanwhile
+ * fails. The file is locked while it is open, so that two processes never guard with one file. The guard allocates
+ * nothing after it is opened.
  */
 public final class FileFencingGuard implements AutoCloseable
 {
@@ -66,7 +67,7 @@ public final class FileFencingGuard implements AutoCloseable
     /**
      * Creates the guard of a resource that had none. The file and its name are durable on return.
      *
-     * @param path of the file, in a directory that exists.
+     * @param path the path of the file, in a directory that exists.
      * @return the guard, which has seen no token.
      * @throws FileAlreadyExistsException if the guard exists: open it.
      * @throws IOException                if the file cannot be created. An incomplete file is never accepted as a
@@ -100,10 +101,10 @@ public final class FileFencingGuard implements AutoCloseable
     /**
      * Opens the existing guard of a resource.
      *
-     * @param path of a file that {@link #create(Path)} made.
+     * @param path the path of a file that {@link #create(Path)} made.
      * @return the guard, which knows the highest token that it ever accepted.
      * @throws NoSuchFileException if the file does not exist, because the resource never had a guard or has lost it.
-     * @throws IOException         if the file has no sound copy, is in use, or cannot be read or forced.
+     * @throws IOException         if the file has no valid copy, is in use, or cannot be read or fsynced.
      */
     public static FileFencingGuard open(final Path path) throws IOException
     {
@@ -168,26 +169,26 @@ public final class FileFencingGuard implements AutoCloseable
     private void recover(final String name) throws IOException
     {
         final boolean isWhole = FILE_LENGTH == file.length();
-        final boolean isFirstSound = isWhole && read(0);
+        final boolean isFirstValid = isWhole && read(0);
         final long first = copy.getLong(TOKEN_OFFSET);
-        final boolean isSecondSound = isWhole && read(COPY_LENGTH);
+        final boolean isSecondValid = isWhole && read(COPY_LENGTH);
         final long second = copy.getLong(TOKEN_OFFSET);
-        if (!isFirstSound && !isSecondSound)
+        if (!isFirstValid && !isSecondValid)
         {
-            throw new IOException("the guard " + name + " holds no sound token, so the newest token is unknown. Make " +
+            throw new IOException("the guard " + name + " holds no valid token, so the newest token is unknown. Make " +
                 "sure that no earlier writer is left before you create a new guard");
         }
-        final boolean isFirst = isFirstSound && (!isSecondSound || FencingToken.isBefore(second, first));
+        final boolean isFirst = isFirstValid && (!isSecondValid || FencingToken.isBefore(second, first));
         highest = isFirst ? first : second;
-        // The process that wrote the copy may have died before its force.
+        // The process that wrote the copy may have died before its fsync.
         file.fsync();
-        if (!isFirstSound || !isSecondSound || first != second)
+        if (!isFirstValid || !isSecondValid || first != second)
         {
             put(isFirst ? COPY_LENGTH : 0, highest);
         }
     }
 
-    /** Reads a copy. Returns whether it is sound. */
+    /** Reads a copy. Returns whether it is valid. */
     private boolean read(final int position) throws IOException
     {
         copy.clear();
@@ -205,7 +206,7 @@ public final class FileFencingGuard implements AutoCloseable
     }
 
     /**
-     * As {@link FencingGuard#tryAccept(long)}; durable when it returns.
+     * As {@link FencingGuard#tryAccept(long)}, but an accepted token is durable when the call returns.
      *
      * @throws UncheckedIOException  if this or an earlier token could not be made durable, for example because the
      *                               thread was interrupted. The guard then accepts nothing until it is opened again.
@@ -217,12 +218,12 @@ public final class FileFencingGuard implements AutoCloseable
     }
 
     /**
-     * As {@link FencingGuard#tryAcceptOnce(long)}; durable when it returns. A token that was being stored when the
-     * power failed may count as seen, although its acceptance was not reported. Then the write is lost instead of done
-     * twice.
+     * As {@link FencingGuard#tryAcceptOnce(long)}, but an accepted token is durable when the call returns. A token that
+     * was being stored when the power failed may count as seen, although its acceptance was not reported. Then the
+     * write is lost instead of done twice.
      *
-     * @throws UncheckedIOException  as {@link #tryAccept(long)}.
-     * @throws IllegalStateException as {@link #tryAccept(long)}.
+     * @throws UncheckedIOException  as for {@link #tryAccept(long)}.
+     * @throws IllegalStateException as for {@link #tryAccept(long)}.
      */
     public boolean tryAcceptOnce(final long token)
     {
@@ -283,13 +284,16 @@ public final class FileFencingGuard implements AutoCloseable
         file.fsync();
     }
 
-    /** The highest accepted token, {@link FencingToken#NONE} if there was none. For the thread that uses the guard. */
+    /**
+     * The highest accepted token, {@link FencingToken#NONE} if there was none. Only the thread that uses the guard may
+     * call this.
+     */
     public long highest()
     {
         return highest;
     }
 
-    /** Closes the file and releases its lock; idempotent. What was accepted is durable already. */
+    /** Closes the file and releases its lock. Further calls do nothing. All accepted tokens are durable already. */
     @Override
     public void close() throws IOException
     {

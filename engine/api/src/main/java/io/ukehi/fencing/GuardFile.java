@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** The bytes below a {@link FileFencingGuard}: a file, or in tests one that loses and tears what was not forced. */
+/**
+ * The storage of a {@link FileFencingGuard}. It is a real file, or in tests a model that loses and tears unsynced
+ * writes.
+ */
 interface GuardFile extends AutoCloseable
 {
     /** Length in bytes. */
@@ -23,7 +26,7 @@ interface GuardFile extends AutoCloseable
     @Override
     void close() throws IOException;
 
-    /** A file by its channel, locked for one guard on the whole machine ({@link LockedFile}). */
+    /** A real file, accessed through its channel and locked for one guard on the whole machine ({@link LockedFile}). */
     record OfChannel(LockedFile lock, FileChannel channel) implements GuardFile
     {
         @Override

@@ -1,5 +1,5 @@
 /**
- * Fencing tokens, their source, and guards that refuse stale ones. A protected resource can use them without a node.
- * They use the JDK and one internal class of the engine, and no other library.
+ * Fencing tokens, the class that issues them, and guards that refuse stale tokens. A protected resource can use them
+ * without a node. They use the JDK and one internal class of the engine, and no other library.
  */
 package io.ukehi.fencing;

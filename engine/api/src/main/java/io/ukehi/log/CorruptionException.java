@@ -1,8 +1,8 @@
 package io.ukehi.log;
 
 /**
- * Durable data is damaged: a flipped bit, a lost or misplaced write, a missing file. The node does not start, since it
- * might forget entries that it had acknowledged. Nothing on the disk was changed.
+ * Durable data is damaged, for example by a flipped bit, a lost or misplaced write, or a missing file. The node does
+ * not start, since it might forget entries that it had acknowledged. Nothing on the disk was changed.
  */
 public final class CorruptionException extends StorageException
 {
@@ -38,7 +38,7 @@ public final class CorruptionException extends StorageException
             "rest with `ukehi wal salvage DIR TARGET`";
     }
 
-    /** What was found. */
+    /** The damage that was found, and its place. */
     public WalFault fault()
     {
         return fault;

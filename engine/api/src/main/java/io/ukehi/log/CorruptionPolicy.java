@@ -7,8 +7,9 @@ package io.ukehi.log;
 public enum CorruptionPolicy
 {
     /**
-     * The log keeps everything before the damage and continues from there. What follows is renamed, never deleted. The
-     * node neither votes nor counts towards a majority until it has all entries that it may have acknowledged.
+     * The log keeps everything before the damage and continues from there. What follows the damage is set aside under
+     * another name, and never deleted. The node neither votes nor counts towards a majority until it has all entries
+     * that it may have acknowledged.
      */
     TRUNCATE_TO_LAST_GOOD,
 
@@ -17,7 +18,7 @@ public enum CorruptionPolicy
 
     /**
      * As {@link #TRUNCATE_TO_LAST_GOOD}, but what follows the damage stays in place. The leader sends only the missing
-     * entries. They are stored over the damage, and what follows is part of the log again.
+     * entries. The node writes them over the damage, and then the entries after it are part of the log again.
      */
     ALERT_AND_CONTINUE
 }

@@ -1,14 +1,20 @@
 package io.ukehi.log;
 
-/** When an appended entry counts as durable. Term and vote are always forced, at every level. */
+/** When an appended entry counts as durable. The node always fsyncs its term and vote, at every level. */
 public enum Durability
 {
-    /** At once: the operating system writes. Survives the death of the process, not that of the machine. */
+    /**
+     * An entry counts as durable at once, and the operating system writes it to the disk later. It survives a crash of
+     * the process, but not a crash of the machine.
+     */
     ASYNC,
 
-    /** When a force has covered it: a flusher forces continuously what has accumulated; the duty cycle never waits. */
+    /**
+     * An entry is durable when an fsync has covered it. A flusher continuously fsyncs the entries that have
+     * accumulated, so the duty cycle never waits.
+     */
     BATCH,
 
-    /** When the append returns: the duty cycle forces each batch before it goes on. */
+    /** An entry is durable when the append returns. The duty cycle fsyncs each batch before it continues. */
     EVERY
 }

@@ -1,6 +1,8 @@
 package io.ukehi.log;
 
-/** The storage has failed, or contains unusable data. It stops the node; nothing is retried. */
+/**
+ * The storage has failed, or contains unusable data. This exception stops the node, which does not retry the operation.
+ */
 public class StorageException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -3,13 +3,13 @@ package io.ukehi.log;
 /**
  * An error in the files of a log.
  *
- * @param row         kind of error.
- * @param file        name in the data directory.
- * @param offset      of the first wrong byte, if known.
- * @param index       of the first affected entry; 0 if there is none.
- * @param expectedCrc of the bytes in the file; null if the error is not a wrong checksum.
- * @param foundCrc    stored in the file; null if the error is not a wrong checksum.
- * @param what        description for messages.
+ * @param row         the kind of error.
+ * @param file        the name of the file in the data directory.
+ * @param offset      the offset of the first wrong byte, if known.
+ * @param index       the index of the first affected entry; 0 if there is none.
+ * @param expectedCrc the checksum computed from the bytes in the file; null if the error is not a wrong checksum.
+ * @param foundCrc    the checksum stored in the file; null if the error is not a wrong checksum.
+ * @param what        a description for messages.
  */
 public record WalFault(
     RecoveryCase row, String file, long offset, long index, Integer expectedCrc, Integer foundCrc, String what)

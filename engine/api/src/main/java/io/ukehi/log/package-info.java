@@ -1,2 +1,2 @@
-/** Settings of a member's log, and the errors that it ends with. */
+/** The settings of a member's log, and the errors that the log reports. */
 package io.ukehi.log;

@@ -16,13 +16,13 @@ public final class MessagesMissedException extends RuntimeException
         this.toNumber = toNumber;
     }
 
-    /** First message that is missing. */
+    /** The number of the first missing message. */
     public long fromNumber()
     {
         return fromNumber;
     }
 
-    /** Last message that is missing. */
+    /** The number of the last missing message. */
     public long toNumber()
     {
         return toNumber;

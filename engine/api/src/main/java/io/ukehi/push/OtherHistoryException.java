@@ -1,6 +1,9 @@
 package io.ukehi.push;
 
-/** A reader's {@link Position} names another history than the cluster has, or is beyond the end of it. */
+/**
+ * A reader's {@link Position} belongs to a different history than the cluster's, or lies beyond the end of the
+ * cluster's history.
+ */
 public final class OtherHistoryException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -3,15 +3,18 @@ package io.ukehi.push;
 import java.util.HexFormat;
 
 /**
- * Where a reader continues: a subscriber of the log, a subscription to a topic, or a watch. Store {@link #toString()}
- * together with what you have made of the data, and give it back to the same kind of reader.
+ * The position at which a reader resumes. A reader is a log subscriber, a subscription to a topic, or a watch. Store
+ * {@link #toString()} together with the results that you have derived from the data, and give it back to the same kind
+ * of reader.
  * <p>
  * A cluster that was restored from a backup uses indexes and numbers a second time, for other commands. So a position
  * names its history, and a reader is told if the cluster has another one.
  *
- * @param history identity of the cluster; 0 if it is not known, which fits every cluster.
- * @param index   of the first entry of the log from which something is still to come; 0 if it is not known.
- * @param number  of a topic's next message; 0 if the index decides. For the log: 1 while a snapshot is incomplete.
+ * @param history the identity of the cluster; 0 if it is not known, which matches every cluster.
+ * @param index   the index of the first log entry from which the reader still has something to receive; 0 if it is not
+ *                known.
+ * @param number  the number of a topic's next message; 0 if the index alone determines the position. For a log
+ *                subscriber it is 1 while a snapshot is incomplete.
  */
 public record Position(long history, long index, long number)
 {
@@ -20,18 +23,18 @@ public record Position(long history, long index, long number)
     {
         if (index < 0 || number < 0)
         {
-            throw new IllegalArgumentException("an index and a number are 0 or more: " + index + ", " + number);
+            throw new IllegalArgumentException("index and number must be 0 or more: " + index + ", " + number);
         }
     }
 
-    /** An index or a revision in any history; 0 for whatever comes next. */
+    /** The position of a log index or a revision, in any history. The index 0 means whatever comes next. */
     public static Position ofIndex(final long index)
     {
         return new Position(0, index, 0);
     }
 
     /**
-     * Reads what {@link #toString()} has written, or a plain index.
+     * Parses what {@link #toString()} has written, or a plain index.
      *
      * @throws IllegalArgumentException if the text is neither.
      */
@@ -50,7 +53,10 @@ public record Position(long history, long index, long number)
         }
     }
 
-    /** {@code HISTORY:INDEX:NUMBER}, the first in hexadecimal; at most 56 characters. Later versions will read it. */
+    /**
+     * Returns {@code HISTORY:INDEX:NUMBER}, with the history in hexadecimal. The text has at most 56 characters, and
+     * later versions of Ukehi will be able to parse it.
+     */
     @Override
     public String toString()
     {

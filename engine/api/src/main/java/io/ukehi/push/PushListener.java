@@ -3,30 +3,32 @@ package io.ukehi.push;
 import org.agrona.DirectBuffer;
 
 /**
- * Receives the messages that the state machine sends to a client's session, or publishes on a topic: in order and each
- * once, also if the leader changes. Called while the client is polled, or waits for something.
+ * Receives the messages that the state machine sends to a client's session, or publishes on a topic. They arrive in
+ * order and each exactly once, even if the leader changes. The client calls the listener while it is being polled or is
+ * waiting for something.
  */
 @FunctionalInterface
 public interface PushListener
 {
     /**
-     * A message. If this throws, the client's call throws the same at its end, and the message counts as received.
+     * Receives a message. If this method throws, the client's call throws the same exception when it ends, and the
+     * message counts as received.
      *
-     * @param number of the message in its session or topic: 1, 2, 3, and so on.
-     * @param index  of the log entry that made the state machine send it.
-     * @param buffer with the message, valid during the call, not to be stored into.
-     * @param offset of the message in bytes.
-     * @param length of the message in bytes.
+     * @param number the number of the message in its session or topic: 1, 2, 3, and so on.
+     * @param index  the index of the log entry that made the state machine send it.
+     * @param buffer the buffer that contains the message. It is read-only, and valid only during the call.
+     * @param offset the offset of the message in bytes.
+     * @param length the length of the message in bytes.
      */
     void onMessage(long number, long index, DirectBuffer buffer, int offset, int length);
 
     /**
-     * The cluster no longer has some messages, because this client was too slow or away for too long. Those after them
-     * follow. Throws a {@link MessagesMissedException} if not overridden.
+     * Called when the cluster no longer has some messages, because this client was too slow or away for too long. The
+     * later messages are still delivered. Throws a {@link MessagesMissedException} if not overridden.
      *
-     * @param fromNumber first message that is missing; 0 if the subscription began with an index of the log, and nobody
-     *                   knows the first one any more.
-     * @param toNumber   last one.
+     * @param fromNumber the number of the first missing message; 0 if the subscription began at a log index and that
+     *                   number is no longer known.
+     * @param toNumber   the number of the last missing message.
      */
     default void onMissed(final long fromNumber, final long toNumber)
     {
@@ -34,9 +36,9 @@ public interface PushListener
     }
 
     /**
-     * The position is not in the cluster's history: the cluster was restored from a backup, or is another one.
-     * This is the last call, and the subscription is closed. Discard what you have received, and subscribe anew.
-     * Throws an {@link OtherHistoryException} if not overridden.
+     * Called when the position is not in the cluster's history, because the cluster was restored from a backup or is a
+     * different cluster. This is the last call, and the subscription is closed. Discard what you have received, and
+     * subscribe again. Throws an {@link OtherHistoryException} if not overridden.
      */
     default void onOtherHistory(final long topic, final Position position)
     {

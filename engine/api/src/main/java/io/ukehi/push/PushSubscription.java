@@ -1,27 +1,31 @@
 package io.ukehi.push;
 
-/** A client's subscription. It follows the leader, until it or the client is closed. Belongs to the client's thread. */
+/**
+ * A client's subscription. It moves to each new leader, until you close it or the client. Use it only on the client's
+ * thread.
+ */
 public interface PushSubscription extends AutoCloseable
 {
     /**
-     * Number of the next message. To go on after a restart of the client, subscribe to the topic from here. 0 until the
-     * leader has answered a subscription that begins with the next message.
+     * The number of the next message. To resume after a restart of the client, subscribe to the topic from this number.
+     * For a subscription that begins with the next message, it is 0 until the leader has answered.
      */
     long nextNumber();
 
     /**
-     * From where on a later subscription to the topic continues. In a listener it is behind the present message. Unlike
-     * {@link #nextNumber()} it names its history. While that is 0, it too means whatever comes next.
+     * The position at which a later subscription to the topic resumes. Inside a listener it points after the current
+     * message. Unlike {@link #nextNumber()}, it names the cluster's history. While {@link #nextNumber()} is 0, the
+     * position also means whatever comes next.
      */
     default Position position()
     {
         return new Position(0, 0, nextNumber());
     }
 
-    /** Why no messages can come now, for people; null if they can. The client goes on trying. */
+    /** A readable explanation of why no messages can arrive now, or null if they can. The client keeps trying. */
     String problem();
 
-    /** No more messages come. Idempotent. */
+    /** Ends the subscription, so that no more messages arrive. Further calls do nothing. */
     @Override
     void close();
 }

@@ -1,5 +1,5 @@
 /**
- * What a client receives from the cluster's state machine without asking: messages to its session, and those of topics
- * that it has subscribed to.
+ * What a client receives from the cluster's state machine without asking: messages to its session, and the messages of
+ * topics that it has subscribed to.
  */
 package io.ukehi.push;

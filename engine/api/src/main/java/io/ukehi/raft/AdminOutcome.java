@@ -1,30 +1,30 @@
 package io.ukehi.raft;
 
-/** How an operator's request has ended. */
+/** The outcome of an operator's request. */
 public enum AdminOutcome
 {
-    /** It is done. A change of the members is committed. */
+    /** The request is complete. If it changes the members, the change is committed. */
     DONE,
 
-    /** It has begun. The status shows when it is complete. */
+    /** The operation has begun. The status shows when it is complete. */
     STARTED,
 
-    /** Another member leads. */
+    /** Another member is the leader. */
     NOT_LEADER,
 
-    /** The target is no member, or there is no suitable voter. */
+    /** The target is not a member, or there is no suitable voter. */
     NO_SUCH_MEMBER,
 
-    /** A transfer of leadership is under way. */
+    /** A transfer of leadership is in progress. */
     BUSY,
 
-    /** The member replays its log. */
+    /** The member is replaying its log. */
     RECOVERING,
 
     /** The member does not support the request. */
     UNSUPPORTED,
 
-    /** Another change of the members may be under way. */
+    /** Another change of the members may be in progress. */
     IN_PROGRESS,
 
     /** Too few of the new voters answer, or too many may have lost entries. The voters have not changed. */
@@ -33,12 +33,12 @@ public enum AdminOutcome
     /** The new voter was silent or did not catch up. It stays a learner. */
     NOT_CAUGHT_UP,
 
-    /** The request is wrong. */
+    /** The request is invalid. */
     INVALID,
 
     /** The member stopped before the result was known. */
     STOPPED,
 
-    /** An outcome of a later version. */
+    /** The member has reported an outcome that only a later version of Ukehi knows. */
     UNKNOWN
 }

@@ -1,9 +1,9 @@
 package io.ukehi.raft;
 
-/** What a member does, as its status shows it: its {@link Role}, or why it has none. */
+/** What a member is doing, as its status shows it: its {@link Role}, or why it has none. */
 public enum MemberState
 {
-    /** Replays its log. */
+    /** The member is replaying its log. */
     RECOVERING,
     FOLLOWER,
     PRE_CANDIDATE,
@@ -14,6 +14,6 @@ public enum MemberState
     /** A follower that may have lost acknowledged entries. It neither votes nor counts towards a majority. */
     DOUBTFUL,
 
-    /** A state of a later version. */
+    /** The member has reported a state that only a later version of Ukehi knows. */
     UNKNOWN
 }

@@ -1,23 +1,23 @@
 package io.ukehi.raft;
 
-/** How a query has ended. A query never changes the state. */
+/** The outcome of a query. A query never changes the state. */
 public enum QueryOutcome
 {
     ANSWERED,
 
-    /** Another member leads. */
+    /** Another member is the leader. */
     NOT_LEADER,
 
     /** The member knows no leader, or the leader changed before it answered. */
     NO_LEADER,
 
-    /** Too many queries wait. */
+    /** Too many queries are waiting. */
     BACK_PRESSURED,
 
     /** The query is too long. */
     TOO_LARGE,
 
-    /** The member replays its log. */
+    /** The member is replaying its log. */
     RECOVERING,
 
     /** The member does not know whether its state is new enough. */
@@ -29,9 +29,9 @@ public enum QueryOutcome
     /** Members have different states, and no majority has the same one. An operator must decide. */
     STATES_DIFFER,
 
-    /** No member has answered, or its answer is of a later version. */
+    /** No member has answered, or only a later version of Ukehi understands the answer. */
     UNKNOWN,
 
-    /** The state machine threw an exception for this query. The member goes on. */
+    /** The state machine threw an exception for this query. The member keeps running. */
     FAILED
 }

@@ -7,21 +7,31 @@ import java.util.concurrent.TimeUnit;
 /**
  * Which commits the answer to a query must include. Use one of the constants, or {@link #stale}.
  *
- * @param level    how the member makes sure of it.
- * @param maxLagNs for {@link Level#STALE}: greatest age of the state in nanoseconds; {@link Long#MAX_VALUE} for any.
+ * @param level    how the member makes sure that its state includes those commits.
+ * @param maxLagNs for {@link Level#STALE}, the maximum age of the state in nanoseconds; {@link Long#MAX_VALUE} allows
+ *                 any age.
  */
 public record ReadConsistency(Level level, long maxLagNs)
 {
-    /** Everything that was committed before the query. The leader answers after a majority has confirmed it. */
+    /**
+     * The answer includes everything that was committed before the query. The leader answers after a majority has
+     * confirmed that it is still the leader.
+     */
     public static final ReadConsistency LINEARIZABLE = new ReadConsistency(Level.LINEARIZABLE, 0);
 
-    /** The same while clocks run alike: the leader relies on its lease, if {@code ukehi.read.lease} allows it. */
+    /**
+     * As {@link #LINEARIZABLE}, provided that the members' clocks run at about the same rate. The leader relies on its
+     * lease instead of asking a majority, if {@code ukehi.read.lease} allows it.
+     */
     public static final ReadConsistency LEASE = new ReadConsistency(Level.LEASE, 0);
 
-    /** As {@link #LINEARIZABLE}, from any member. It asks the leader how much of the log it must have applied. */
+    /**
+     * As {@link #LINEARIZABLE}, but any member may answer. The member asks the leader how much of the log it must have
+     * applied.
+     */
     public static final ReadConsistency FOLLOWER = new ReadConsistency(Level.FOLLOWER, 0);
 
-    /** The state of any running member, however old it is. This needs no leader. */
+    /** Any running member answers from its state, however old it is. This needs no leader. */
     public static final ReadConsistency ANY_AGE = new ReadConsistency(Level.STALE, Long.MAX_VALUE);
 
     /** The ways to read, as the constants and {@link ReadConsistency#stale} describe them. */
@@ -36,13 +46,13 @@ public record ReadConsistency(Level level, long maxLagNs)
         Objects.requireNonNull(level, "level");
         if (maxLagNs < 0)
         {
-            throw new IllegalArgumentException("the greatest age of a state is 0 or more: " + maxLagNs + " ns");
+            throw new IllegalArgumentException("the maximum age of the state must be 0 or more: " + maxLagNs + " ns");
         }
     }
 
     /**
-     * Everything that was committed longer ago than {@code maxLag}, from any member. The member asks the leader only if
-     * it does not know that its state is new enough.
+     * The answer includes everything that was committed longer ago than {@code maxLag}, and any member may answer. The
+     * member asks the leader only if it does not know that its state is new enough.
      */
     public static ReadConsistency stale(final Duration maxLag)
     {

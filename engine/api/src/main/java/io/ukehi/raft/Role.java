@@ -3,15 +3,18 @@ package io.ukehi.raft;
 /** The role of a node in its current term. */
 public enum Role
 {
-    /** Follows a leader, or waits for one. */
+    /** The node follows a leader, or waits for one. */
     FOLLOWER,
 
-    /** Asks whether it would be elected, before it moves to a new term (thesis 9.6). */
+    /**
+     * The node asks whether it would be elected before it moves to a new term (pre-vote, section 9.6 of the Raft
+     * thesis).
+     */
     PRE_CANDIDATE,
 
-    /** Stands for election. */
+    /** The node stands for election. */
     CANDIDATE,
 
-    /** Leads. */
+    /** The node is the leader. */
     LEADER
 }

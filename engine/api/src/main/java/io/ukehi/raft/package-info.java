@@ -1,2 +1,2 @@
-/** The terms that nodes, state machines and clients share: roles, the consistency of reads, and outcomes. */
+/** The types that nodes, state machines and clients share: roles, the consistency of reads, and outcomes. */
 package io.ukehi.raft;

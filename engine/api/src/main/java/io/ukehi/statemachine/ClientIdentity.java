@@ -3,38 +3,40 @@ package io.ukehi.statemachine;
 import java.util.Locale;
 
 /**
- * Who a client is, in a cluster with security. The member that the client talks to has checked its certificate.
+ * The name and role of a client in a cluster with security. The member that the client talks to has checked the
+ * client's certificate.
  *
- * @param name from its certificate; {@code local} for a client with a member's media driver or certificate.
- * @param role what it may do.
+ * @param name the name in the client's certificate. It is {@code local} for a client that uses a member's media driver
+ *             or certificate.
+ * @param role what the client may do.
  */
 public record ClientIdentity(String name, Role role)
 {
-    /** Greatest length of a name in UTF-8, in bytes. */
+    /** The maximum length of a name, in bytes of UTF-8. */
     public static final int MAX_NAME_LENGTH = 200;
 
-    /** Each role may do all that those before it may. Logs and snapshots keep a role as its ordinal. */
+    /** Each role may do everything that the roles before it may do. Logs and snapshots store a role as its ordinal. */
     public enum Role
     {
-        /** Queries, subscriptions, the status and the list of members. */
+        /** May send queries, subscribe, and read the status and the list of members. */
         READ,
 
-        /** Sessions and commands. */
+        /** May also open sessions and send commands. */
         WRITE,
 
-        /** Requests of operators. */
+        /** May also send the requests of an operator. */
         ADMIN,
 
-        /** Takes part in Raft, and answers clients. */
+        /** May also take part in Raft and answer clients. */
         MEMBER;
 
-        /** Whether this role may do all that another one may. */
+        /** Whether this role may do everything that the other role may do. */
         public boolean includes(final Role other)
         {
             return compareTo(other) >= 0;
         }
 
-        /** As in certificates and commands: {@code read}. */
+        /** The role's name as certificates and the command line write it, such as {@code read}. */
         @Override
         public String toString()
         {

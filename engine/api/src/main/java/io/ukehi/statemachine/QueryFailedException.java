@@ -1,9 +1,9 @@
 package io.ukehi.statemachine;
 
 /**
- * The state machine threw from {@link StateMachine#onQuery}; the cause is what it threw. A query changes nothing, so
- * only this query has failed, and the member goes on. The member's error handler gets this exception, and the test kit
- * throws it.
+ * The state machine threw an exception from {@link StateMachine#onQuery}, which is the cause of this one. A query
+ * changes nothing, so only this query has failed, and the member keeps running. The member's error handler gets this
+ * exception, and the test kit throws it.
  */
 public final class QueryFailedException extends RuntimeException
 {
@@ -12,9 +12,9 @@ public final class QueryFailedException extends RuntimeException
     private final long index;
 
     /**
-     * @param reason class and message of the cause.
-     * @param index  of the last entry in the state that was asked.
-     * @param cause  that the state machine threw.
+     * @param reason the class and message of the cause.
+     * @param index  the index of the last entry in the state that was queried.
+     * @param cause  the exception that the state machine threw.
      */
     public QueryFailedException(final String reason, final long index, final Throwable cause)
     {
@@ -23,7 +23,7 @@ public final class QueryFailedException extends RuntimeException
         this.index = index;
     }
 
-    /** Log index of the last entry in the state that was asked. */
+    /** The log index of the last entry in the state that was queried. */
     public long index()
     {
         return index;

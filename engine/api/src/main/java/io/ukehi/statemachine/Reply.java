@@ -4,34 +4,34 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The answer to one command. Reused: empty at the start of each {@link StateMachine#onCommand}, and built on every
- * replica, though only the leader sends it.
+ * The answer to one command. The node reuses this object, and empties it before each {@link StateMachine#onCommand}.
+ * Every replica builds the reply, but only the leader sends it.
  */
 public interface Reply
 {
     /**
-     * A buffer for a reply that is written in place, from offset 0.
+     * Returns a buffer in which you write the reply in place, from offset 0.
      *
-     * @param capacity bytes needed at most.
+     * @param capacity the greatest number of bytes that you will write.
      * @return a buffer of at least this capacity, with undefined content.
-     * @throws IllegalArgumentException if this is more than the longest reply.
+     * @throws IllegalArgumentException if the capacity exceeds the maximum length of a reply.
      */
     MutableDirectBuffer buffer(int capacity);
 
-    /** Sets the length of the reply in bytes, at most the capacity given to {@link #buffer(int)} before. */
+    /** Sets the length of the reply in bytes. It must not exceed the capacity given to {@link #buffer(int)}. */
     void length(int length);
 
-    /** The length set so far in bytes, 0 at first. */
+    /** The length of the reply in bytes. It is 0 until you set it. */
     int length();
 
-    /** Copies an answer. */
+    /** Sets the reply to a copy of the given bytes. */
     default void put(final DirectBuffer source, final int offset, final int length)
     {
         buffer(length).putBytes(0, source, offset, length);
         length(length);
     }
 
-    /** Copies an answer. */
+    /** Sets the reply to a copy of the given bytes. */
     default void put(final byte[] bytes)
     {
         buffer(bytes.length).putBytes(0, bytes);

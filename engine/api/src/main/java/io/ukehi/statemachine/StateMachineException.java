@@ -4,9 +4,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The state machine threw an exception. It may have applied a part of the command, so the replica can neither go on nor
- * try again: the node stops, and a restart rebuilds the state from the log. If the cause is the state machine and not
- * this node's memory, every replica stops at the same command; the index identifies it.
+ * The state machine threw an exception. It may have applied a part of the command, so the replica can neither continue
+ * nor try again: the node stops, and a restart rebuilds the state from the log. If the cause is the state machine and
+ * not this node's memory, every replica stops at the same command; the index identifies it.
  */
 public final class StateMachineException extends RuntimeException
 {
@@ -36,13 +36,16 @@ public final class StateMachineException extends RuntimeException
             .findFirst().map(frame -> " at " + frame).orElse("");
     }
 
-    /** Log index of the entry that was being applied; the last one applied if the call belonged to no entry. */
+    /**
+     * The log index of the entry that was being applied. If the call belonged to no entry, it is the index of the last
+     * applied entry.
+     */
     public long index()
     {
         return index;
     }
 
-    /** Term of that entry, 0 if there was none. */
+    /** The term of that entry, or 0 if there was none. */
     public long term()
     {
         return term;

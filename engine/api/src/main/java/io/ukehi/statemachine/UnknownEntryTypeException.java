@@ -1,8 +1,8 @@
 package io.ukehi.statemachine;
 
 /**
- * A committed entry has a type that this version does not know. A later version wrote it and may act on it. The node
- * stops, because replicas that skip it could differ without notice.
+ * A committed entry has a type that this version of Ukehi does not know. A later version wrote it and may act on it.
+ * The node stops, because replicas that skip it could diverge unnoticed.
  */
 public final class UnknownEntryTypeException extends RuntimeException
 {

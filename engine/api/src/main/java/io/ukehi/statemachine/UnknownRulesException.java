@@ -1,8 +1,8 @@
 package io.ukehi.statemachine;
 
 /**
- * The cluster follows a version of the state machine's rules that this program does not know: see {@link
- * StateMachine#rulesVersion()}. The node stops before it applies an entry by the wrong rules.
+ * The cluster uses a state machine version that this program does not know: see {@link StateMachine#rulesVersion()}.
+ * The node stops before it applies an entry with the wrong version.
  */
 public final class UnknownRulesException extends RuntimeException
 {
@@ -12,13 +12,13 @@ public final class UnknownRulesException extends RuntimeException
 
     public UnknownRulesException(final int version, final long index, final int known)
     {
-        super("since entry " + index + " the cluster follows version " + version +
-            " of the state machine's rules, and this program knows versions up to " + known +
+        super("since entry " + index + " the cluster uses state machine version " + version +
+            ", but this program knows only versions up to " + known +
             ": start the program that the other members run");
         this.version = version;
     }
 
-    /** The version that the cluster follows. */
+    /** The state machine version that the cluster uses. */
     public int version()
     {
         return version;

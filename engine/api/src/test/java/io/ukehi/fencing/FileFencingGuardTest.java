@@ -117,7 +117,7 @@ class FileFencingGuardTest
         assertThrows(IllegalStateException.class, () -> guard.tryAcceptOnce(1));
     }
 
-    /** Power goes before each write and force of a life; of what was not forced any subset of bytes is left. */
+    /** Power goes before each write and fsync of a run; of what was not fsynced any subset of bytes is left. */
     @Test
     void shouldKnowAllThatItAcceptedWhenPowerGoesAtAnyOperation() throws IOException
     {
@@ -138,7 +138,7 @@ class FileFencingGuardTest
                 assertEquals(found, recover(killed.afterPowerCut(random), found));
             }
         }
-        assertTrue(operation > 4 * STORES, "each store is two writes and two forces");
+        assertTrue(operation > 4 * STORES, "each store is two writes and two fsyncs");
     }
 
     private static byte[] made()
@@ -252,7 +252,7 @@ class FileFencingGuardTest
     }
 
     @Test
-    void shouldRefuseToOpenWhenNoCopyIsSound() throws IOException
+    void shouldRefuseToOpenWhenNoCopyIsValid() throws IOException
     {
         final byte[] bytes = accepted();
         bytes[FileFencingGuard.TOKEN_OFFSET] ^= 1;
@@ -268,10 +268,10 @@ class FileFencingGuardTest
     {
         final IOException refused = assertThrows(
             IOException.class, () -> FileFencingGuard.open(PowerlessGuardFile.of(bytes), "test"));
-        assertTrue(refused.getMessage().contains("no sound token"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("no valid token"), refused.getMessage());
     }
 
-    /** A failed force may have dropped the pages: one that succeeds later means nothing. */
+    /** A failed fsync may have dropped the pages: one that succeeds later means nothing. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void shouldAcceptNothingMoreWhenAStoreFailed(final int failing) throws IOException
@@ -286,7 +286,7 @@ class FileFencingGuardTest
         assertEquals(token(STORES), guard.highest());
     }
 
-    /** Fails one write or force, the n-th from when it is told to. */
+    /** Fails one write or fsync, the n-th from when it is told to. */
     private static final class FailingFile implements GuardFile
     {
         private final PowerlessGuardFile file;

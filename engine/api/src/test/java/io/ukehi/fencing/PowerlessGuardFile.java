@@ -6,8 +6,8 @@ import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The file of a guard on a disk that keeps what was forced and, of what was only written, any subset of bytes: crueller
- * than a real one, which keeps sectors whole. Power can be made to go before any of its writes and forces.
+ * The file of a guard on a disk that keeps what was fsynced and, of what was only written, any subset of bytes:
+ * crueller than a real one, which keeps sectors whole. Power can be made to go before any of its writes and fsyncs.
  */
 final class PowerlessGuardFile implements GuardFile
 {
@@ -56,7 +56,7 @@ final class PowerlessGuardFile implements GuardFile
         return written.clone();
     }
 
-    /** What the next process finds when this one died: all that was written, and no more of it forced. */
+    /** What the next process finds when this one died: all that was written, and no more of it fsynced. */
     PowerlessGuardFile afterKill()
     {
         final PowerlessGuardFile next = new PowerlessGuardFile(written.clone(), synced.clone());

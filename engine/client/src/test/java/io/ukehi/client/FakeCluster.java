@@ -40,7 +40,7 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         for (int i = 0; i < nodes.length; i++)
         {
-            endpoints[i] = "localhost:" + FreePorts.draw();
+            endpoints[i] = "localhost:" + FreePorts.pick();
             nodes[i] = new FakeNode(aeron, i + 1, "aeron:udp?endpoint=" + endpoints[i]);
         }
     }

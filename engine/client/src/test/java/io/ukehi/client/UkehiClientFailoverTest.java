@@ -392,7 +392,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
         final UkehiClient client = cluster.connect(cluster.context());
         final FakeNode leader = cluster.node(2);
         leader.tellMembers(8, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
-        leader.tellMembers(9, cluster.endpoint(1) + ",2=localhost:" + FreePorts.draw() + "," + cluster.endpoint(3));
+        leader.tellMembers(9, cluster.endpoint(1) + ",2=localhost:" + FreePorts.pick() + "," + cluster.endpoint(3));
         leader.maxCommandLength = 1_000;
         leader.answerConnect();
         leader.doWork();

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A directory on a simulated disk. After a power cut it has what was forced, and anything else only by chance.
+ * A directory on a simulated disk. After a power cut it has what was fsynced, and anything else only by chance.
  * <p>
  * Of each file there are three images: what a process sees mapped, what was <b>written</b> (the page cache) and what
- * was <b>forced</b> (the platter). Names have two: the directory as it is seen, and as it was forced. From these,
+ * was <b>fsynced</b> (the platter). Names have two: the directory as it is seen, and as it was fsynced. From these,
  * <ul>
- *   <li>{@link #afterKill()} is the disk after the process died: everything that was written, and nothing more forced
+ *   <li>{@link #afterKill()} is the disk after the process died: everything that was written, and nothing more fsynced
  *   than before;</li>
- *   <li>{@link #afterPowerCut(RandomGenerator)} is the disk after the machine died: everything that was forced. Of the
- *   rest there is any subset of 512-byte sectors, each after any of its writes since the last force, any subset of the
- *   creations, renames and deletions, and any length of a file that was never forced.</li>
+ *   <li>{@link #afterPowerCut(RandomGenerator)} is the disk after the machine died: everything that was fsynced. Of the
+ *   rest there is any subset of 512-byte sectors, each after any of its writes since the last fsync, any subset of the
+ *   creations, renames and deletions, and any length of a file that was never fsynced.</li>
  * </ul>
  * Both return a new disk and do not change this one, so a test can try many power cuts at one point. The dead process
  * keeps the old disk.
  * <p>
  * Faults come from {@link SimDiskFaults}, which is asked before every operation, and from {@link #flipBit} and
- * {@link #randomizeSector}. A failed force behaves like Linux: the pages count as clean from then on and a later force
+ * {@link #randomizeSector}. A failed fsync behaves like Linux: the pages count as clean from then on and a later fsync
  * of the same file succeeds without them. Deterministic: the same calls and the same random numbers give the same disk.
  * One thread. What is assumed to hold of a real disk and is not simulated: a sector of 512 bytes is never torn.
  */
@@ -50,7 +50,7 @@ public final class SimDisk implements Storage
     private long capacity = UNBOUNDED;
     private boolean isOff;
 
-    /** A creation ({@code from} is null), a rename, or a deletion ({@code to} is null) not forced yet. */
+    /** A creation ({@code from} is null), a rename, or a deletion ({@code to} is null) not fsynced yet. */
     private record NameChange(String from, String to, SimDiskFile file)
     {
     }
@@ -129,7 +129,7 @@ public final class SimDisk implements Storage
         return next;
     }
 
-    /** The names after a power cut: any subset of the unforced changes is done. */
+    /** The names after a power cut: any subset of the unsynced changes is done. */
     private TreeMap<String, SimDiskFile> survivors(final RandomGenerator chance)
     {
         final TreeMap<String, SimDiskFile> survivors = new TreeMap<>(syncedNames);
@@ -181,7 +181,7 @@ public final class SimDisk implements Storage
     }
 
     /**
-     * Makes any subset of what is not forced durable, as an operating system does of its own accord at any time. Names
+     * Makes any subset of what is not fsynced durable, as an operating system does of its own accord at any time. Names
      * stay as they are.
      */
     public void writeBack(final RandomGenerator chance)
@@ -217,7 +217,7 @@ public final class SimDisk implements Storage
         return file(name).contents();
     }
 
-    /** A copy of the forced bytes of a file, the least that is left after a power cut. */
+    /** A copy of the fsynced bytes of a file, the least that is left after a power cut. */
     public byte[] platter(final String name)
     {
         return file(name).platter();

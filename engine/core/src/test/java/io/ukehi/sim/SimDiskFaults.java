@@ -18,7 +18,7 @@ public interface SimDiskFaults
         /** It works. */
         DONE,
 
-        /** It fails. A failed force may have made a part durable. */
+        /** It fails. A failed fsync may have made a part durable. */
         FAIL,
 
         /** It fails because the disk is full. */

@@ -93,7 +93,7 @@ final class SimDiskFile
         };
     }
 
-    /** Puts any subset of sectors on a platter, each as some write since the last force left it. */
+    /** Puts any subset of sectors on a platter, each as some write since the last fsync left it. */
     private void persistSome(final byte[] target, final RandomGenerator chance)
     {
         final int sectors = (target.length + SECTOR_LENGTH - 1) / SECTOR_LENGTH;
@@ -175,10 +175,10 @@ final class SimDiskFile
         isSynced = true;
     }
 
-    /** Makes what was written before an offset durable, and nothing behind it. */
+    /** Makes what was written before an offset durable, and nothing after it. */
     void fsyncTo(final int end)
     {
-        final List<Write> behind = new ArrayList<>();
+        final List<Write> later = new ArrayList<>();
         for (final Write write : pending)
         {
             final int length = Math.clamp((long)end - write.offset, 0, write.bytes.length);
@@ -189,12 +189,12 @@ final class SimDiskFile
             }
             if (length < write.bytes.length)
             {
-                behind.add(new Write(
+                later.add(new Write(
                     write.offset + length, Arrays.copyOfRange(write.bytes, length, write.bytes.length)));
             }
         }
         pending.clear();
-        pending.addAll(behind);
+        pending.addAll(later);
     }
 
     private void keepStale(final Write write)
@@ -208,7 +208,7 @@ final class SimDiskFile
         System.arraycopy(platter, from, stale, from, to - from);
     }
 
-    /** What the sectors held before they were forced last. */
+    /** What the sectors held before they were fsynced last. */
     byte[] stale()
     {
         return null == stale ? new byte[platter.length] : stale.clone();

@@ -16,9 +16,9 @@ final class SimDiskHandle implements StorageFile
     private final Storage.Mapping mapping;
     private final byte[] memory;
     private final UnsafeBuffer buffer;
-    /** Up to here its memory holds nothing of what it held in another life. */
+    /** Up to here its memory holds nothing of what it held in an earlier use. */
     private int clearedTo;
-    /** Behind it the file holds what it held in another life. */
+    /** After it the file holds what it held in an earlier use. */
     private int reachedTo;
     private boolean isClosed;
 
@@ -84,7 +84,7 @@ final class SimDiskHandle implements StorageFile
         return memory.length - end;
     }
 
-    /** As production does: where files are forced as they are filled, they hold what they held until that is done. */
+    /** As production does: where files are fsynced as they are filled, they hold what they held until that is done. */
     private int clear(final int maxBytes)
     {
         final int length = Math.min(maxBytes, memory.length - clearedTo);

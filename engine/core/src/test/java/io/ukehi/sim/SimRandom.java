@@ -4,8 +4,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Random numbers that depend on a seed alone, the same on every JDK: SplitMix64, with all derived values computed here.
- * {@link #split(long)} returns a separate stream for each part of a simulation, so that an additional draw in one part
- * does not change the others. One thread; allocates nothing but streams.
+ * {@link #split(long)} returns a separate stream for each part of a simulation, so that an additional random number in
+ * one part does not change the others. One thread; allocates nothing but streams.
  */
 public final class SimRandom implements RandomGenerator
 {
@@ -27,7 +27,7 @@ public final class SimRandom implements RandomGenerator
         return z ^ (z >>> 31);
     }
 
-    /** A stream of its own, told from others by a label; this one moves on by a draw. */
+    /** A stream of its own, told from others by a label; this one moves on by one random number. */
     public SimRandom split(final long label)
     {
         return new SimRandom(nextLong() ^ mix(label * GAMMA));
@@ -92,7 +92,7 @@ public final class SimRandom implements RandomGenerator
         }
     }
 
-    /** True so often, 0 to 1. Draws nothing for 0. */
+    /** True so often, 0 to 1. Uses no random number for 0. */
     public boolean chance(final double rate)
     {
         return rate > 0 && nextDouble() < rate;

@@ -81,7 +81,7 @@ final class NodeStorage
             .hasPeers(hasPeers())
             .errorHandler(errors)
             .hasSnapshots(SnapshotStore.isIn(snapshotStorage))
-            .forcePauseNs(context.forcePauseNs())
+            .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
             .bootId(BootId.read());
         directory = MemberDirectory.open(

@@ -376,7 +376,7 @@ final class ServedNode implements ServedMember
                 "Time in which the disk made a batch of entries durable", log.fsyncTimes());
             metrics.gauge("ukehi_force_pause_seconds",
                 "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
-                log.forcePauseNs() / 1e9);
+                log.fsyncPauseNs() / 1e9);
         }
         addSpace("disk", "the data directory",
             DirectorySpace.of(Path.of(context.dataDirectoryName())), metrics);

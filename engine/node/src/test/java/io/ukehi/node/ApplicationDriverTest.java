@@ -26,7 +26,7 @@ class ApplicationDriverTest
     @Test
     void shouldCarryAMessageWhenTheApplicationInvokesIt()
     {
-        final String channel = "aeron:udp?endpoint=localhost:" + FreePorts.draw();
+        final String channel = "aeron:udp?endpoint=localhost:" + FreePorts.pick();
         final DriverSockets sockets = new DriverSockets();
         try (MediaDriver driver = MediaDriver.launch(sockets.applyTo(new MediaDriver.Context()
             .aeronDirectoryName(directory.resolve("driver").toString()).threadingMode(ThreadingMode.INVOKER)));

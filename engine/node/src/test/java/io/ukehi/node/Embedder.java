@@ -111,7 +111,7 @@ final class Embedder implements StateMachine, AutoCloseable
 
     private void open() throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         clientEndpoint = "1=localhost:" + ports[1];
         node = UkehiNode.launch(new NodeContext()
             .memberId(1)

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class FirstStepsTest
 {
-    private final int[] ports = FreePorts.draw(4);
+    private final int[] ports = FreePorts.pick(4);
 
     @TempDir
     Path directory;

@@ -74,7 +74,7 @@ final class HostileClient implements AutoCloseable
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        channel = "aeron:udp?endpoint=localhost:" + FreePorts.draw(1)[0];
+        channel = "aeron:udp?endpoint=localhost:" + FreePorts.pick(1)[0];
         for (int i = 0; i < STREAMS; i++)
         {
             subscriptions.add(aeron.addSubscription(channel, FIRST_STREAM_ID + i));

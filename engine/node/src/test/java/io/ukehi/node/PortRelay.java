@@ -23,7 +23,7 @@ final class PortRelay implements AutoCloseable
 {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    final int port = FreePorts.draw(1)[0];
+    final int port = FreePorts.pick(1)[0];
     /** Those for the member. */
     final List<byte[]> datagrams = new CopyOnWriteArrayList<>();
     final AtomicInteger connectionCount = new AtomicInteger();

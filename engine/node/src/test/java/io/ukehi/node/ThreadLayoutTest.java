@@ -67,7 +67,7 @@ class ThreadLayoutTest
     @Test
     void shouldSayThatACommandIsInFlightUntilItIsCommitted()
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         final NodeContext context = new NodeContext().members("1=localhost:" + ports[0] + ":" + ports[1])
             .memberId(1).useAgentInvoker(true).dataDirectoryName(directory.toString())
             .stateMachine((header, in, at, length, reply) -> {});

@@ -67,7 +67,7 @@ class BackupCommandTest
     @TempDir
     private Path root;
 
-    private final int[] ports = FreePorts.draw(12);
+    private final int[] ports = FreePorts.pick(12);
     private final UkehiNode[] nodes = new UkehiNode[3];
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private String printed;

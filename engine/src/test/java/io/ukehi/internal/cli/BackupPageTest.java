@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BackupPageTest
 {
-    private final int[] ports = FreePorts.draw(6);
+    private final int[] ports = FreePorts.pick(6);
     private final UkehiNode[] nodes = new UkehiNode[3];
 
     @TempDir

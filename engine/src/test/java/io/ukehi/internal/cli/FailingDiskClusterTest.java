@@ -50,8 +50,8 @@ class FailingDiskClusterTest
                 // A mapping is never forced, its file is: there is no such call that could fail.
                 new Fault("msync", "EIO", true, null),
                 new Fault("msync", "ENOSPC", false, null),
-                new Fault("fdatasync", "EIO", true, "cannot force"),
-                new Fault("fdatasync", "ENOSPC", false, "cannot force"),
+                new Fault("fdatasync", "EIO", true, "cannot fsync"),
+                new Fault("fdatasync", "ENOSPC", false, "cannot fsync"),
                 new Fault("pwrite64", "EIO", false, "cannot write"),
                 new Fault("pwrite64", "ENOSPC", true, "cannot write")))
             {

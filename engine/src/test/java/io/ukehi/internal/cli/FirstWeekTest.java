@@ -37,7 +37,7 @@ class FirstWeekTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.draw(4);
+    private final int[] ports = FreePorts.pick(4);
     private final String endpoints = "1=localhost:" + ports[1];
     private final List<Throwable> errors = Collections.synchronizedList(new ArrayList<>());
 

@@ -28,7 +28,7 @@ class HttpStatusTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.draw(3);
+    private final int[] ports = FreePorts.pick(3);
     private final ClientContext client = new ClientContext().endpoints("1=localhost:" + ports[1]);
 
     private UkehiNode launch(final String httpEndpoint)

@@ -41,7 +41,7 @@ class LockCommandTest
     @BeforeEach
     void start() throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         final String members = "1=localhost:" + ports[0] + ":" + ports[1];
         endpoints = "1=localhost:" + ports[1];
         node = UkehiNode.launch(new NodeContext()

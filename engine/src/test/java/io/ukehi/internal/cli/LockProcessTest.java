@@ -45,7 +45,7 @@ class LockProcessTest
     @BeforeEach
     void start() throws Exception
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         endpoints = "1=localhost:" + ports[1];
         node = UkehiNode.launch(new NodeContext()
             .memberId(1)

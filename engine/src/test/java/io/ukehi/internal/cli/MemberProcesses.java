@@ -30,7 +30,7 @@ final class MemberProcesses implements AutoCloseable
     private final String driverDirectory = DriverDirectory.nameOf(
         CommonContext.getAeronDirectoryName(), UUID.randomUUID().toString());
     private final Path directory;
-    private final int[] ports = FreePorts.draw(2 * SIZE);
+    private final int[] ports = FreePorts.pick(2 * SIZE);
     private final Process[] processes = new Process[SIZE + 1];
     private int groupCount = 1;
     private String settings = "";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class MembersCommandTest
 {
-    private final int[] ports = FreePorts.draw(4);
+    private final int[] ports = FreePorts.pick(4);
     /** Of the member that begins a cluster by itself: with more than that it would wait for them. */
     private String endpoints = "1=localhost:" + ports[1];
     private String printed;

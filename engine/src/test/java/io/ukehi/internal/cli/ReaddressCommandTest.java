@@ -106,7 +106,7 @@ class ReaddressCommandTest
     @Test
     void shouldFindTheMembersAgainWhenAllHaveMoved() throws Exception
     {
-        final int[] ports = FreePorts.draw(12);
+        final int[] ports = FreePorts.pick(12);
         final int[] newPorts = Arrays.copyOfRange(ports, 6, 12);
         try
         {
@@ -133,7 +133,7 @@ class ReaddressCommandTest
                 assertTrue(hasAddresses(id));
             }
             assertEquals(lastIndex, WalReader.inspect(directory(1)).lastIndex());
-            assertTrue(WalReader.inspect(directory(1)).isSound());
+            assertTrue(WalReader.inspect(directory(1)).isValid());
 
             launch(moved);
             final String endpoints = endpoints(newPorts);

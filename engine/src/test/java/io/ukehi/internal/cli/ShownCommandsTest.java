@@ -52,7 +52,7 @@ class ShownCommandsTest
     private static final String TOKEN = "a token of a test";
     private static final int SIZE = 5;
 
-    private final int[] ports = FreePorts.draw(4 * SIZE);
+    private final int[] ports = FreePorts.pick(4 * SIZE);
     private final UkehiNode[] nodes = new UkehiNode[SIZE + 1];
 
     @TempDir

@@ -19,7 +19,7 @@ class SnapshotCommandTest
     {
         final NodeContext context = new NodeContext()
             .memberId(1)
-            .members("1=localhost:" + FreePorts.draw() + ":" + FreePorts.draw())
+            .members("1=localhost:" + FreePorts.pick() + ":" + FreePorts.pick())
             .snapshotEntries(0)
             .dataDirectoryName(directory.toString())
             .stateMachine(new KvStateMachine());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class StaleReadTest
 {
-    private final int[] ports = FreePorts.draw(6);
+    private final int[] ports = FreePorts.pick(6);
     private final UkehiNode[] nodes = new UkehiNode[3];
     private String printed;
     private String complaint;

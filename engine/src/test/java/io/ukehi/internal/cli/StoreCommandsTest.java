@@ -57,7 +57,7 @@ class StoreCommandsTest
     @BeforeAll
     static void start()
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         endpoints = "1=localhost:" + ports[1];
         node = UkehiNode.launch(new NodeContext()
             .memberId(1)

@@ -23,7 +23,7 @@ class TopCommandTest
     {
         final NodeContext context = new NodeContext()
             .memberId(1)
-            .members("1=localhost:" + FreePorts.draw() + ":" + FreePorts.draw())
+            .members("1=localhost:" + FreePorts.pick() + ":" + FreePorts.pick())
             .dataDirectoryName(directory.toString())
             .stateMachine(new KvStateMachine());
         final ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -55,7 +55,7 @@ class AeronClientPortTest implements ResponseHandler
     void shouldGetAnswersWhenItLearnsOfAMemberWithIpv6AfterItsStart(@TempDir final Path directory) throws Exception
     {
         assumeTrue(null != NetworkInterface.getByInetAddress(InetAddress.getByName("::1")), "this machine has IPv6");
-        final int[] ports = FreePorts.draw(3);
+        final int[] ports = FreePorts.pick(3);
         final ClientContext ctx = new ClientContext().embeddedDriver(true).endpoints("1=127.0.0.1:" + ports[2]);
         ctx.conclude();
         try (UkehiNode node = UkehiNode.launch(new NodeContext().memberId(2).dataDirectory(directory)

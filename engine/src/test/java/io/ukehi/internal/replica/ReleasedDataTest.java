@@ -235,7 +235,7 @@ class ReleasedDataTest
     /** Gives a cluster of one free ports, as an operator does whose machine has moved. */
     private NodeContext moved(final String name, final StateMachine machine)
     {
-        final int[] ports = FreePorts.draw(2);
+        final int[] ports = FreePorts.pick(2);
         final String members = "1=localhost:" + ports[0] + ":" + ports[1];
         final String data = directory.resolve(name).toString();
         assertEquals(0, new CommandLine(new ReaddressCommand()).execute("--yes", data, members));

@@ -88,9 +88,9 @@ public enum CoverageMark
     /** A follower's log had no room for all entries of an append. */
     APPEND_TAKEN_IN_PART,
     /** A follower removes entries from a sealed segment. */
-    CUT_INTO_SEALED_SEGMENT,
+    TRUNCATION_INTO_SEALED_SEGMENT,
     /** A follower removes whole segments with conflicting entries. */
-    CUT_ACROSS_SEGMENTS,
+    TRUNCATION_ACROSS_SEGMENTS,
     /** The file of a segment that is no longer needed becomes a new segment. */
     SEGMENT_RECYCLED,
     /** No segment is ready when one is needed. */
@@ -103,11 +103,11 @@ public enum CoverageMark
     TRAILER_MOVED,
     /** A batch is so long that it would overwrite the newest trailer. */
     TRAILER_REACHED,
-    /** Recovery cuts a torn end. */
+    /** Recovery truncates a torn tail. */
     TORN_END,
-    /** Recovery finds damage, and the node is in doubt of what it acknowledged. */
+    /** Recovery finds damage, and the node is in doubt about what it acknowledged. */
     DAMAGE_DOUBTED,
-    /** Recovery finds that the machine has died with entries that were never forced. */
+    /** Recovery finds that the machine has died with entries that were never fsynced. */
     UNSYNCED_TAIL_DOUBTED,
     /** Recovery rebuilds a damaged header. */
     HEADER_REPAIRED,
@@ -127,7 +127,7 @@ public enum CoverageMark
     QUORUM_IN_DOUBT,
     /** A node that may have lost acknowledged entries hears no leader, and does not stand for election. */
     DOUBTFUL_NODE_WAITS,
-    /** A node that has started learns the term from its witnesses. */
+    /** A node that has started learns the term from the other voters. */
     TERM_WITNESSED,
     /** A session expires. */
     SESSION_EXPIRED,
@@ -155,7 +155,7 @@ public enum CoverageMark
     GREEDY_SESSION_HELD_BACK,
     /** A client learns that its session has ended. */
     SESSION_LOST_TOLD,
-    /** A subscriber of the log is not sent a command that was committed and not applied. */
+    /** A log subscriber is not sent a command that was committed and not applied. */
     UNAPPLIED_LEFT_OUT,
     /** A node that has loaded a snapshot still knows which commands below it were not applied. */
     UNAPPLIED_KNOWN_AGAIN,
@@ -169,7 +169,7 @@ public enum CoverageMark
     SLOW_DISK_LEADER_GIVES_WAY,
     /** A leader whose disk is full hands leadership to a voter that has room. */
     FULL_DISK_LEADER_GIVES_WAY,
-    /** A leader puts another version of the state machine's rules in force. */
+    /** A leader puts another state machine version in force. */
     RULES_RAISED,
     /** A leader accepts a command, but another entry is committed at its index. */
     SUPERSEDED,
@@ -177,7 +177,7 @@ public enum CoverageMark
     COMMITTED_AFTER_LEADERSHIP,
     /** A peer needs entries that are no longer in the log. */
     BEHIND_THE_LOG,
-    /** No timer is due at the entry that should fire them: the one that was has been cancelled. */
+    /** No timer is due at the entry that should fire them: the timer that was due has been cancelled. */
     NO_TIMER_DUE,
     /** Timers fire. */
     TIMERS_FIRED,
@@ -197,7 +197,7 @@ public enum CoverageMark
     SNAPSHOT_INSTALLED,
     /** A leader offers a snapshot whose last entry the follower has. */
     SNAPSHOT_NOT_NEEDED,
-    /** A connection moves to a stream with another term length. */
+    /** A connection moves to a stream with another term buffer length. */
     STREAM_HANDED_OVER,
     /** A reply finds its connection full, and is sent later from its session. */
     REPLY_OWED,

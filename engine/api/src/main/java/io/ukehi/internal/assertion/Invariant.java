@@ -4,8 +4,8 @@ package io.ukehi.internal.assertion;
  * Assertions that stay on in production. A violated invariant means a bug or bad memory. The node stops, because nobody
  * has reasoned about such a state.
  * <p>
- * A check names the rule that must hold. A condition that an operator or an application can cause is no invariant: it
- * gets an exception whose message gives the cause and the remedy.
+ * A check names the rule that must hold. A condition that an operator or an application can cause is not an invariant:
+ * it gets an exception whose message gives the cause and the remedy.
  * <p>
  * The message is a constant and the values are primitives, so a successful check costs one branch and allocates
  * nothing.
@@ -16,7 +16,7 @@ public final class Invariant
     {
     }
 
-    /** A rule that must always hold does not. */
+    /** Thrown when an invariant does not hold. */
     public static final class Violation extends IllegalStateException
     {
         private static final long serialVersionUID = 1L;

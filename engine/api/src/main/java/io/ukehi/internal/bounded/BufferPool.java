@@ -7,14 +7,14 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lends heap for long messages, and never holds more than its limit. Borrowers that find no room wait in line.
+ * Lends heap buffers for long messages, and never holds more than its limit. Borrowers that find no room wait in line.
  * <p>
  * A borrower that has kept its last buffer for more than a second is <b>slow</b>. Slow borrowers have a line of their
  * own and share half of the pool, so that they cannot keep quick ones waiting. While anybody waits, the pool recalls
- * the loans that hardly move. The oldest loan may move more slowly than the others, so that slow borrowers finish one
- * after another.
+ * the loans whose borrowers send or receive hardly any bytes. The oldest loan may move more slowly than the others, so
+ * that slow borrowers finish one after another.
  * <p>
- * It keeps returned buffers, so it allocates only when messages change their lengths. One thread uses it.
+ * The pool keeps returned buffers, so it allocates only when messages change their lengths. One thread uses it.
  */
 public final class BufferPool
 {
@@ -113,7 +113,7 @@ public final class BufferPool
             isSlow = true;
         }
 
-        /** The borrower has sent or received so many bytes. */
+        /** The borrower has sent or received this many bytes. */
         public void onProgress(final int length)
         {
             progress += length;
@@ -157,7 +157,7 @@ public final class BufferPool
             slowLength += loan.isSlow ? loan.wanted : 0;
             loan.wanted = 0;
             loan.age = 0;
-            // It is first judged by a whole interval.
+            // The loan is not judged until it has had a whole interval.
             loan.progress = MIN_PROGRESS;
             lent.add(loan);
         }

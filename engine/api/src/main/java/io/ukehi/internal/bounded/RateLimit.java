@@ -3,8 +3,8 @@ package io.ukehi.internal.bounded;
 import io.ukehi.internal.assertion.Invariant;
 
 /**
- * Limits bytes a second. Unused bytes accumulate up to a limit, so that a pause does not end in a burst. One thread;
- * allocates nothing.
+ * Limits a rate in bytes per second. The unused allowance accumulates only up to a maximum, so that a pause does not
+ * end in a burst. One thread; allocates nothing.
  */
 public final class RateLimit
 {
@@ -32,7 +32,7 @@ public final class RateLimit
         this.maxAllowance = maxAllowance;
     }
 
-    /** Begins at a point in time with nothing to use. */
+    /** Starts at the given time with an allowance of 0. */
     public void begin(final long nowNs)
     {
         filledNs = nowNs;
@@ -40,7 +40,7 @@ public final class RateLimit
     }
 
     /**
-     * Bytes that may be used now; below 1: none.
+     * The number of bytes that may be used now. A result below 1 means none.
      *
      * @param nowNs monotonic, in nanoseconds.
      */

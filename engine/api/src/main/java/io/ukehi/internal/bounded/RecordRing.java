@@ -6,8 +6,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Records with consecutive sequence numbers. Each is in one piece, so it can be sent from here. The oldest are released
- * first:
+ * A ring buffer of records with consecutive sequence numbers. Each record is contiguous, so it can be sent directly
+ * from the ring. The oldest are released first:
  * <pre>
  *   |  third  |  fourth  |  fifth  |     free     |  first  |  second  | unused |
  *   0                              tail           oldest                 capacity
@@ -112,7 +112,7 @@ public final class RecordRing
         }
     }
 
-    /** Holds the records, until the next one is added. */
+    /** The buffer that holds the records. It is valid until the next record is added. */
     public MutableDirectBuffer buffer()
     {
         return bytes;
@@ -159,7 +159,10 @@ public final class RecordRing
         return room <= oldest ? 0 : -1;
     }
 
-    /** Gives up memory if the records need much less, but keeps so many slots, a power of two, and bytes. */
+    /**
+     * Releases memory if the records need much less. It keeps at least {@code minSlots} slots, which must be a power of
+     * two, and {@code minCapacity} bytes.
+     */
     public void trim(final int minSlots, final int minCapacity)
     {
         final int slots = Math.max(minSlots, BitUtil.findNextPositivePowerOfTwo((int)(next - first) + 1));

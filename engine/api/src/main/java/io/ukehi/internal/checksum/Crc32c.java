@@ -6,18 +6,22 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * CRC32C (Castagnoli, RFC 3720 appendix B.4) of ranges of Agrona buffers, on the JDK's intrinsic, without a copy and
- * without allocating.
+ * Computes the CRC32C (Castagnoli, RFC 3720 appendix B.4) of ranges of Agrona buffers, with the JDK's intrinsic,
+ * without a copy and without allocating.
  * <p>
  * An instance belongs to one thread. While a direct buffer is being summed, position and limit of the
- * {@link ByteBuffer} behind it are moved: no other thread may use those of the same instance (Agrona and Aeron do not).
+ * {@link ByteBuffer} that it wraps are moved, so no other thread may use the position or limit of that
+ * {@code ByteBuffer} (Agrona and Aeron do not).
  */
 public final class Crc32c
 {
     private static final int KNOWN = 256;
 
     private final CRC32C crc = new CRC32C();
-    /** Of {@link #compute(int, DirectBuffer, int, int)}: numbers with lengths, and what each changes. */
+    /**
+     * A cache for {@link #compute(int, DirectBuffer, int, int)}. A key is a number with a length, and its difference is
+     * the bits that this number changes in the checksum.
+     */
     private final long[] keys = new long[KNOWN];
     private final int[] differences = new int[KNOWN];
 

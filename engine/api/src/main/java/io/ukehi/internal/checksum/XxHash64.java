@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
 /**
  * XXH64: the 64-bit hash of the xxHash family, as its specification (version 0.1.1, doc/xxhash_spec.md of the xxHash
  * project) describes it. The same bytes and seed give the same number on every platform, in every language and release,
- * as the ring needs. The hash is fast, and published vectors test it. It does not protect against an attacker who
- * chooses keys.
+ * which the hash ring of the partitions relies on. The hash is fast, and published vectors test it. It does not protect
+ * against an attacker who chooses keys.
  * <p>
  * Pure; any thread; allocates nothing.
  */

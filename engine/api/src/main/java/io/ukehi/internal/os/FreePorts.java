@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
 
 /**
- * UDP ports of loopback for members that are killed and started again.
+ * Chooses UDP ports on the loopback interface for members that are killed and started again.
  * <p>
  * They are below the ports that an operating system gives to sockets without a port, 32768 and up on Linux. Otherwise
  * any new socket could take the port of a member that is down.
@@ -38,7 +38,7 @@ public final class FreePorts
      *
      * @throws UncheckedIOException if there are none.
      */
-    public static int[] draw(final int count)
+    public static int[] pick(final int count)
     {
         final List<DatagramSocket> sockets = new ArrayList<>();
         try
@@ -68,8 +68,8 @@ public final class FreePorts
     }
 
     /** A port that is free now. */
-    public static int draw()
+    public static int pick()
     {
-        return draw(1)[0];
+        return pick(1)[0];
     }
 }

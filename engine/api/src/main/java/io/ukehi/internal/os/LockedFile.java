@@ -26,7 +26,7 @@ public final class LockedFile implements AutoCloseable
     /** Keys of the locked files. The file system gives all paths to a file the same key. */
     private static final Set<Object> HELD = ConcurrentHashMap.newKeySet();
 
-    /** Files that other code in this process has locked without this class. To close them would end those locks. */
+    /** Files that other code in this process has locked without this class. Closing them would release those locks. */
     private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isClosed = new AtomicBoolean();

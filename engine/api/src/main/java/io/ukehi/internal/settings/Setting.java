@@ -4,14 +4,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What a setting is. How it is read, what an error says and its row in the documentation follow from it.
+ * The declaration of a setting. It determines how the setting is parsed, what an error message says, and the setting's
+ * row in the manual.
  *
- * @param property name of its property.
+ * @param property the name of its property.
  * @param fallback the default; null if there is none.
- * @param values   the right values in words, as in "must be a whole number, 1 to 7".
+ * @param values   the valid values in words, as in "must be a whole number, 1 to 7".
  * @param reader   reads a text, and throws IllegalArgumentException if it cannot.
  * @param printer  writes a value as a user would.
- * @param isRight  whether a value is right by itself.
+ * @param isRight  whether a value is valid, regardless of other settings.
  */
 public record Setting<T>(
     String property,

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.agrona.SystemUtil;
 
-/** The settings of a node or a client. Each is declared once, by a call. */
+/** The settings of a node or a client. Each setting is declared once, by a call to a method of this list. */
 public final class SettingList implements Iterable<Setting<?>>
 {
     private final List<Setting<?>> settings = new ArrayList<>();
@@ -91,7 +91,7 @@ public final class SettingList implements Iterable<Setting<?>>
     /**
      * Reads a number as all settings do.
      *
-     * @throws IllegalArgumentException if the text is none.
+     * @throws IllegalArgumentException if the text is not a number.
      */
     public static long parseNumber(final String text)
     {

@@ -8,13 +8,13 @@ import java.util.Map;
 import org.agrona.BitUtil;
 
 /**
- * The values of settings: from the program, or else from system properties, the environment or the default. Wrong ones
- * are collected, so that one message can report them all.
+ * The values of settings. A value comes from the program, or else from a system property, the environment or the
+ * default. Invalid values are collected, so that one message can report them all.
  */
 public final class Settings
 {
     private final SettingList declared;
-    /** By identity, because the first hash of a record takes a command 10 ms. */
+    /** Keyed by identity, because the first hash of a record would add 10 ms to each run of the command line. */
     private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
     private final Map<Setting<?>, String> unreadable = new IdentityHashMap<>();
 

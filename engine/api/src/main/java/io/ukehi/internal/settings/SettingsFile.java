@@ -18,10 +18,10 @@ import java.util.regex.Pattern;
 /**
  * Reads a file of properties, as editors save it, and knows the line of each setting.
  * <p>
- * UTF-8, or UTF-16 and UTF-32 with their mark at the beginning; UTF-16 also without. Comments may be in any encoding.
- * Only the backslash differs from {@link Properties}, so that {@code C:\new\table} works. It is an ordinary character
- * except before {@code \ : = # ! , / ' "}, a blank, {@code uXXXX} and the end of a line that the next one continues. So
- * no value can contain a tab or a line break.
+ * The file may be in UTF-8, or in UTF-16 or UTF-32 with a byte order mark. UTF-16 is also recognised without the mark.
+ * Comments may be in any encoding. Only the backslash differs from {@link Properties}, so that {@code C:\new\table}
+ * works. It is an ordinary character except before {@code \ : = # ! , / ' "}, a blank, {@code uXXXX} and the end of a
+ * line that the next one continues. So no value can contain a tab or a line break.
  */
 public final class SettingsFile
 {

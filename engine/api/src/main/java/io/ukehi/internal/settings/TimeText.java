@@ -3,7 +3,7 @@ package io.ukehi.internal.settings;
 import java.util.Locale;
 import org.agrona.SystemUtil;
 
-/** Times as people write them, such as "64 MS". */
+/** Parses times as people write them, such as "64 MS". */
 public final class TimeText
 {
     private TimeText()

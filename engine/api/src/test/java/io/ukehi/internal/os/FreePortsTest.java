@@ -11,9 +11,9 @@ class FreePortsTest
 {
     /** Or a socket that is opened to send from sits on a member's port while the member is down. */
     @Test
-    void shouldDrawNoneThatTheSystemGivesAway()
+    void shouldPickNoneThatTheSystemGivesAway()
     {
-        final int[] ports = FreePorts.draw(500);
+        final int[] ports = FreePorts.pick(500);
         assertEquals(500, Arrays.stream(ports).distinct().count());
         assertTrue(Arrays.stream(ports).allMatch(port -> port > 1024 && port < 32_768));
     }
@@ -22,6 +22,6 @@ class FreePortsTest
     @Test
     void shouldNotRepeatAPortInALaterCall()
     {
-        assertEquals(2_000, IntStream.range(0, 2_000).map(i -> FreePorts.draw()).distinct().count());
+        assertEquals(2_000, IntStream.range(0, 2_000).map(i -> FreePorts.pick()).distinct().count());
     }
 }

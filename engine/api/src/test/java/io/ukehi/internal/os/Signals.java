@@ -14,7 +14,7 @@ public final class Signals
 
     /**
      * SIGSTOP, and waits until it has stopped the last thread: the signal is only given to one of them, which tells the
-     * others as soon as it has a processor again, and on a busy machine they answer what comes until then.
+     * others as soon as it has a CPU again, and on a busy machine they answer what comes until then.
      */
     public static void pause(final Process process) throws IOException, InterruptedException
     {

@@ -22,8 +22,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The file of a backup. That of one group is what its member sends ({@link BackupSource}). That of several groups has a
- * head, so that a missing group is noticed, and then their backups in the order of their ids:
+ * The file of a backup. For one group, the file holds exactly what its member sends ({@link BackupSource}). For several
+ * groups, it has a header, so that a missing group is noticed, and then the groups' backups in the order of their ids:
  * <pre>
  *   0          4             8           12
  *  +----------+-------------+-----------+---------+---------+-----
@@ -105,7 +105,7 @@ public final class BackupFile
     /**
      * Reads a whole file, and so verifies it. It may be a pipe.
      *
-     * @throws SnapshotException if it is no backup, damaged or incomplete.
+     * @throws SnapshotException if the file is not a backup, or is damaged or incomplete.
      */
     public static List<Part> verify(final Path file) throws IOException
     {
@@ -140,7 +140,7 @@ public final class BackupFile
         }
     }
 
-    /** Ends after a number of bytes, since a {@link BackupReader} refuses anything behind its backup. */
+    /** Ends after a number of bytes, since a {@link BackupReader} refuses anything after its backup. */
     private static final class Limited extends FilterInputStream
     {
         private long left;

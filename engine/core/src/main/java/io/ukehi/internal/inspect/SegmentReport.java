@@ -6,16 +6,16 @@ import io.ukehi.log.RecoveryCase;
 /**
  * One segment file as a {@link WalReader} found it.
  *
- * @param file       name in the data directory.
- * @param format     which it is in.
- * @param sequence   number in its name.
- * @param length     of the file in bytes.
- * @param used       bytes from the beginning up to the end of the last entry.
- * @param entries    intact and in order; 0 if the log ended in an earlier segment.
- * @param firstIndex of its first entry, or of the next entry if it has none; 0 if unknown.
- * @param lastIndex  of its last entry; {@code firstIndex - 1} if there is none.
- * @param firstTerm  of its first entry; 0 if there is none.
- * @param lastTerm   of its last entry; 0 if there is none.
+ * @param file       the file's name in the data directory.
+ * @param format     the file's format.
+ * @param sequence   the number in its name.
+ * @param length     the length of the file in bytes.
+ * @param used       the number of bytes from the beginning up to the end of the last entry.
+ * @param entries    the number of entries that are intact and in order; 0 if the log ended in an earlier segment.
+ * @param firstIndex the index of its first entry, or of the next entry if it has none; 0 if unknown.
+ * @param lastIndex  the index of its last entry; {@code firstIndex - 1} if there is none.
+ * @param firstTerm  the term of its first entry; 0 if there is none.
+ * @param lastTerm   the term of its last entry; 0 if there is none.
  * @param ending     what follows the last entry; null if the segment was not read, because damage precedes it.
  */
 public record SegmentReport(

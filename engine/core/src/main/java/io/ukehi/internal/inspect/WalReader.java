@@ -31,7 +31,7 @@ import org.agrona.CloseHelper;
  * It ends at the first damage, and {@link #report()} says where and why.
  * <p>
  * While a node runs on the directory, the reader sees what has been written so far, and an unfinished write may look
- * like a torn tail. If the node gives up a segment that is being read, the reader throws a {@link StorageException}.
+ * like a torn tail. If the node discards a segment that is being read, the reader throws a {@link StorageException}.
  * One thread; allocates.
  */
 public final class WalReader implements AutoCloseable
@@ -162,7 +162,7 @@ public final class WalReader implements AutoCloseable
             return;
         }
         final String name = scan.file().name();
-        if (!files.mark().areSoundOrUnwritten(scan.file().head()))
+        if (!files.mark().areValidOrUnwritten(scan.file().head()))
         {
             faults.add(new WalFault(RecoveryCase.BAD_MARK, name, StorageFile.SECTOR_LENGTH, 0, null, null,
                 "damaged, or torn by a crash; the other copy counts"));
@@ -211,13 +211,13 @@ public final class WalReader implements AutoCloseable
         scan = null;
     }
 
-    /** A node gives up the oldest segment first. While that one exists, all others are unchanged. */
+    /** A node discards the oldest segment first. While that one exists, all others are unchanged. */
     private void checkHeld()
     {
         final String oldest = scans.getFirst().file().name();
         if (!storage.exists(oldest))
         {
-            throw new StorageException(oldest + " was given up by its node while it was read: begin again");
+            throw new StorageException("the node discarded " + oldest + " while it was being read: try again");
         }
     }
 
@@ -228,7 +228,7 @@ public final class WalReader implements AutoCloseable
             first, first - 1, 0, 0, null);
     }
 
-    /** First index in the header of a segment that does not continue the log; 0 if the header is not sound. */
+    /** First index in the header of a segment that does not continue the log; 0 if the header is not valid. */
     private static long claimedFirstIndex(final SegmentScan scan)
     {
         final StorageFile file = scan.file();

@@ -9,16 +9,16 @@ import java.util.List;
 /**
  * The content of a data directory.
  *
- * @param segments    in order.
- * @param firstIndex  of the first entry; {@code lastIndex + 1} if there is none.
- * @param lastIndex   of the last entry without a gap before it.
- * @param lastTerm    its term.
- * @param largest     payload, in bytes.
+ * @param segments    the segments, oldest first.
+ * @param firstIndex  the index of the first entry; {@code lastIndex + 1} if there is none.
+ * @param lastIndex   the index of the last entry without a gap before it.
+ * @param lastTerm    the term of that entry.
+ * @param largest     the length of the largest payload, in bytes.
  * @param faults      all damage, in the order in which it was found.
  * @param hasHole     whether damage ended the log early; otherwise all durable entries exist.
  * @param mark        the newest durable mark; null if there is none.
  * @param hardState   term and vote.
- * @param identity    owner of the directory; null if there is no sound file.
+ * @param identity    the owner of the directory; null if there is no valid file.
  * @param doubt       entries that the member may have acknowledged and lost.
  */
 public record WalReport(
@@ -37,12 +37,12 @@ public record WalReport(
     /**
      * The newest durable mark.
      *
-     * @param file            that contains it.
-     * @param durableIndex    up to which all entries were durable; the node may have reported fewer.
+     * @param file            the file that contains the mark.
+     * @param durableIndex    the index up to which all entries were durable; the node may have reported fewer.
      * @param durablePosition the same as an offset in the file.
-     * @param commitIndex     up to which entries are known to be committed.
-     * @param bootId          of the machine's run; 0 if unknown.
-     * @param isClean         whether the log was closed in order.
+     * @param commitIndex     the index up to which entries are known to be committed.
+     * @param bootId          the boot id of the machine; 0 if unknown.
+     * @param isClean         whether the log was closed cleanly.
      * @param isUnsynced      whether "durable" means passed to the operating system ({@code ASYNC}).
      */
     public record Mark(
@@ -57,7 +57,7 @@ public record WalReport(
     }
 
     /** Whether nothing is damaged. A torn tail is not damage. */
-    public boolean isSound()
+    public boolean isValid()
     {
         return faults.isEmpty();
     }

@@ -16,9 +16,9 @@ import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
 /**
- * New addresses of the members from an operator, for a cluster whose machines all restarted with new ones. They are in
- * a separate file because only a leader may change the log. In two copies: see {@link TwoCopyFile}. After the first 16
- * bytes:
+ * Stores the new addresses that an operator has given the members of a cluster whose machines all restarted with new
+ * ones. They are in a separate file because only a leader may change the log. The file holds two copies: see
+ * {@link TwoCopyFile}. After the first 16 bytes:
  * <pre>
  *   16              24      28
  *  +---------------+-------+---------------------------+-------------------+

@@ -12,18 +12,19 @@ import org.agrona.MutableDirectBuffer;
  * <pre>
  *   16              24              32              40                             296
  *  +---------------+---------------+---------------+------------------------------+-------------------------+
- *  | identity  i64 |  found  i64   |  lives  i64   | 16 times: member i32, number | 27 times: life i64, that |
- *  |               |               |               | i32, life i64; member 0: free| of number n at n mod 27  |
+ *  | identity  i64 |  found  i64   |   runs  i64   | 16 times: member i32, number | 27 times: run id i64,   |
+ *  |               |               |               | i32, run id i64;             | that of run number n    |
+ *  |               |               |               | member 0: free               | at n mod 27             |
  *  +---------------+---------------+---------------+------------------------------+-------------------------+
  * </pre>
- * <b>Identity</b> of the cluster that the member belongs to, 0 if it has none yet; <b>found</b>, that of a cluster
- * which a new member has heard of; <b>lives</b>, how many runs of a node the directory has seen; the latest run that
- * was heard of each other member; and the latest runs on this directory. A directory without the file, or without a
- * sound copy, remembers nothing. The other members then treat it as an older copy of itself: its member votes again
- * once it has caught up.
+ * <b>Identity</b> is that of the cluster that the member belongs to, or 0 if it has none yet. <b>Found</b> is the
+ * identity of a cluster that a new member has heard of. <b>Runs</b> counts how often a node has run on the directory.
+ * Then follow the latest run that was heard of from each other member, with its number and run id, and the ids of the
+ * latest runs on this directory. A directory without the file, or without a valid copy, remembers nothing. The other
+ * members then treat it as an older copy of itself: its member votes again once it has caught up.
  * <p>
- * The entry of member -1 describes the directory's files: its life is their <b>origin</b> ({@link #onOrigin}), and its
- * number is 1 while they are {@link #isCopy() a copy}. It exists since commit dcc828b; earlier versions ignore it.
+ * The entry of member -1 describes the directory's files: its run id is their <b>origin</b> ({@link #onOrigin}), and
+ * its number is 1 while they are {@link #isCopy() a copy}. The entry is new in 0.3.0; earlier versions ignore it.
  * <p>
  * Duty-cycle thread.
  */
@@ -160,9 +161,9 @@ public final class ClusterFile implements ClusterMemory, AutoCloseable
     }
 
     /**
-     * Marks the directory as a copy if its files are others than at the last start.
+     * Marks the directory as a copy if its files are not the same files as at the last start.
      *
-     * @param origin tells the files from every copy of them; 0 if the file system does not say.
+     * @param origin a number that tells the files from every copy of them; 0 if the file system does not say.
      */
     public void onOrigin(final long origin)
     {

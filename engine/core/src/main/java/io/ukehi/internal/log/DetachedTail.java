@@ -220,15 +220,15 @@ final class DetachedTail
     /** After {@link #follow}: whether everything but a torn tail and trailers is part of the log again. */
     boolean isComplete(final LogSegment segment)
     {
-        return following.isEmpty() && (isAtEnd || 0 == segment.usedBehindEnd());
+        return following.isEmpty() && (isAtEnd || 0 == segment.usedAfterEnd());
     }
 
-    /** Sets aside everything that is not part of the log. The caller cuts the segment itself. */
+    /** Sets aside everything that is not part of the log. The caller truncates the segment itself. */
     void setAside(final LogSegment segment)
     {
         Invariant.check(segment.isWritable, "the log ends in a segment that is written to", segment.sequence);
         final DamagedFiles aside = new DamagedFiles(storage);
-        if (segment.usedBehindEnd() > 0)
+        if (segment.usedAfterEnd() > 0)
         {
             aside.copy(segment.file());
         }

@@ -14,15 +14,16 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * The record of entries that this node may have acknowledged and lost. Recovery writes it before it changes anything.
- * It stays until the consensus rules know that the node has caught up, or an operator accepts the loss. (Protocol-aware
- * recovery, FAST '18.) In two copies: see {@link TwoCopyFile}. After the first 16 bytes:
+ * It stays until the consensus algorithm knows that the node has caught up, or an operator accepts the loss. This
+ * follows protocol-aware recovery (FAST '18). The file holds two copies: see {@link TwoCopyFile}. After the first 16
+ * bytes:
  * <pre>
  *   16              24              32      36
  *  +---------------+---------------+-------+-----------------------+
  *  |doubtful to i64|   term  i64   |reason | zeros up to 512       |
  *  +---------------+---------------+-------+-----------------------+
  * </pre>
- * Without the file, or with 0 in the first field, the member is not in doubt. If no copy is sound, everything is in
+ * Without the file, or with 0 in the first field, the member is not in doubt. If no copy is valid, everything is in
  * doubt, up to the term that the node has stored. That doubt ends like any other.
  * <p>
  * Duty-cycle thread.
@@ -35,13 +36,13 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     /** Instead of an index: no bound is known. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
-    /** Why a node is in doubt. The ordinal is on disk, less one. */
+    /** Why a node is in doubt. The file stores the ordinal plus one. */
     public enum Reason
     {
         /** Durable data was damaged. */
         DAMAGE,
 
-        /** The machine stopped after the node had acknowledged entries without a force ({@link Durability#ASYNC}). */
+        /** The machine stopped after the node had acknowledged entries without an fsync ({@link Durability#ASYNC}). */
         UNFORCED_TAIL,
 
         /** The directory is new. Only the other members know whether the member had an earlier one. */
@@ -118,7 +119,7 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
     /**
      * Reads the doubt of a directory without changing anything.
      *
-     * @param faults receives a fault for each unsound copy.
+     * @param faults receives a fault for each invalid copy.
      */
     public static Doubt inspect(final Storage storage, final List<WalFault> faults)
     {
@@ -129,9 +130,9 @@ public final class DoubtFile implements DoubtStore, AutoCloseable
         try (DoubtFile found = new DoubtFile(storage))
         {
             found.file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC);
-            final int sound = found.file.inspect(
+            final int valid = found.file.inspect(
                 faults, RecoveryCase.BAD_DOUBT, "the next start assumes doubt without a limit");
-            return 0 == sound ? new Doubt(UNBOUNDED, HardStateFile.termIn(storage), Reason.DAMAGE) :
+            return 0 == valid ? new Doubt(UNBOUNDED, HardStateFile.termIn(storage), Reason.DAMAGE) :
                 new Doubt(found.doubtfulTo(), found.term(), found.reason());
         }
     }

@@ -16,7 +16,7 @@ final class FlushQueue
     private final long[] indexes = new long[CAPACITY];
     private volatile long submitted;
     private volatile long completed;
-    // Of the duty-cycle thread.
+    // Used by the duty-cycle thread.
     private long submittedPosition;
     private long durableIndex;
     private long collected;

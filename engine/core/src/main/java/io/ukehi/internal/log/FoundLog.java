@@ -56,7 +56,7 @@ final class FoundLog implements AutoCloseable
     }
 
     /**
-     * The first start forces a mark before a term is stored. An {@code ASYNC} log forces no other mark until it is
+     * The first start fsyncs a mark before a term is stored. An {@code ASYNC} log fsyncs no other mark until it is
      * closed, and removes the first one with its segment after a snapshot. So if there is no mark, later entries may be
      * lost, too. This does not explain a directory without any segment, which no crash of the machine leaves.
      */

@@ -50,7 +50,7 @@ final class FrameRepair
             return false;
         }
         final int length = follow(segment, run);
-        if (length <= 0 || position + length > segment.end || !fitsBehind(segment, next, position + length))
+        if (length <= 0 || position + length > segment.end || !fitsWhatFollows(segment, next, position + length))
         {
             return false;
         }
@@ -95,7 +95,7 @@ final class FrameRepair
         return at - run.frameOffset();
     }
 
-    private boolean fitsBehind(final LogSegment segment, final LogSegment next, final int end)
+    private boolean fitsWhatFollows(final LogSegment segment, final LogSegment next, final int end)
     {
         if (link.index() == segment.lastIndex)
         {
@@ -109,8 +109,8 @@ final class FrameRepair
     {
         try (StorageFile file = storage.open(segment.file().name(), Storage.Mapping.PRIVATE))
         {
-            // Whole pages, because the kernel cannot change a part of one that it cannot read. The damage may go on
-            // behind the last frame, where a start expects zeros.
+            // Whole pages, because the kernel cannot change a part of one that it cannot read. The damage may continue
+            // after the last frame, where a start expects zeros.
             final int end = position + length;
             final int from = position - position % StorageFile.PAGE_LENGTH;
             final int to = end == segment.end ? segment.length : BitUtil.align(end, StorageFile.PAGE_LENGTH);

@@ -3,12 +3,12 @@ package io.ukehi.internal.log;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the pause between forces that a throttled disk bears.
+ * Finds the pause between fsyncs that keeps a throttled disk from stalling.
  * <p>
- * A disk that is merely slow needs no pause, because each force takes all that has accumulated during the one before.
+ * A disk that is merely slow needs no pause, because each fsync takes all that has accumulated during the one before.
  * But a limit of writes per second, as a cgroup has it, lets a quick disk use up the quota of each time slice at once,
- * and then stalls it for the rest of the slice. If forces stall that often, this spreads the stalled time over all of
- * them as a pause.
+ * and then stalls it for the rest of the slice. If fsyncs stall that often, this class spreads the stalled time over
+ * all of them as a pause.
  * <p>
  * Stalls may have other causes, and a limit may end. So every change of the pause is a trial for one window. A longer
  * pause stays only if it halves the stalls. Every few seconds the pause is shortened in growing steps, until it is gone
@@ -24,18 +24,21 @@ final class FsyncPace
     private static final long SHORTEN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A stall takes so long, and so many times as long as the quickest force, although its batch is short. */
+    /**
+     * An fsync counts as a stall if it takes at least this long, and this many times as long as the quickest fsync,
+     * although its batch is short.
+     */
     private static final long MIN_STALL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int STALL_FACTOR = 10;
     private static final int MAX_STALL_LENGTH = 256 * 1024;
 
-    /** A window is bad if it has so many stalls, and they take this share of its time. */
+    /** A window is bad if it has this many stalls, and they take this share of its time. */
     private static final int BAD_STALLS = 3;
     private static final double BAD_SHARE = 0.25;
     /** Stalls with a lower share do not set the p99. */
     private static final double SMALL_SHARE = 0.005;
 
-    /** A pause is longer than the stalls suggest by one part in so many. */
+    /** A pause is longer than the stalls suggest by one part in this many. */
     private static final int MARGIN_DIVISOR = 8;
     private static final int FIRST_STEP_DIVISOR = 16;
 
@@ -56,7 +59,7 @@ final class FsyncPace
     private long formerPauseNs;
     private double formerShare;
 
-    // Of the present window.
+    // Counted in the current window.
     private long windowBeganNs;
     private long quickestNs;
     private long stalledNs;
@@ -70,7 +73,7 @@ final class FsyncPace
         pauseNs = leastNs;
     }
 
-    /** Any thread: how long the flusher gathers entries after a force during which more have come. */
+    /** Any thread: how long the flusher gathers entries after an fsync during which more have come. */
     long pauseNs()
     {
         return pauseNs;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Term and vote in one durable record (Raft figure 2), in two copies: see {@link TwoCopyFile}. Behind its first 16
+ * Term and vote in one durable record (Raft figure 2), in two copies: see {@link TwoCopyFile}. After its first 16
  * bytes,
  * <pre>
  *   16              24      28
@@ -22,7 +22,7 @@ import java.util.List;
  *  |   term  i64   | vote  | zeros up to 512                       |
  *  +---------------+-------+---------------------------------------+
  * </pre>
- * Without a sound copy the node refuses to start, because it might vote twice in a term. Opening writes what was found
+ * Without a valid copy the node refuses to start, because it might vote twice in a term. Opening writes what was found
  * durably to both copies.
  * <p>
  * Duty-cycle thread.
@@ -36,11 +36,11 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
      * What a file holds.
      *
      * @param exists      whether there is a file.
-     * @param soundCopies 0, 1 or 2.
-     * @param term        of the sound copy that counts; 0 without one.
+     * @param validCopies 0, 1 or 2.
+     * @param term        of the valid copy that counts; 0 without one.
      * @param votedFor    in that term; 0 for nobody.
      */
-    public record HardState(boolean exists, int soundCopies, long term, int votedFor)
+    public record HardState(boolean exists, int validCopies, long term, int votedFor)
     {
     }
 
@@ -62,7 +62,7 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
      * Opens the record, or creates it in a directory that has none. Beside a log of the earlier implementation, whose
      * votes are unknown, it begins with the term from {@link OlderLogs}.
      *
-     * @throws StorageException if the file has no sound record, or is missing although there is a log.
+     * @throws StorageException if the file has no valid record, or is missing although there is a log.
      */
     public static HardStateFile open(final Storage storage)
     {
@@ -74,7 +74,7 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
         final TwoCopyFile file = TwoCopyFile.openDurably(storage, FILE_NAME, MAGIC);
         if (null == file)
         {
-            throw new StorageException("the file \"" + FILE_NAME + "\" holds no sound record of term and vote. " +
+            throw new StorageException("the file \"" + FILE_NAME + "\" holds no valid record of term and vote. " +
                 WHAT_TO_DO);
         }
         return new HardStateFile(file);
@@ -103,7 +103,7 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
     /**
      * Reads term and vote of a directory without changing anything.
      *
-     * @param faults receives a fault for each unsound copy.
+     * @param faults receives a fault for each invalid copy.
      */
     public static HardState inspect(final Storage storage, final List<WalFault> faults)
     {
@@ -113,9 +113,9 @@ public final class HardStateFile implements HardStateStore, AutoCloseable
         }
         try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
-            final int sound = file.inspect(faults, RecoveryCase.BAD_HARD_STATE, WHAT_TO_DO);
+            final int valid = file.inspect(faults, RecoveryCase.BAD_HARD_STATE, WHAT_TO_DO);
             final HardStateFile found = new HardStateFile(file);
-            return new HardState(true, sound, found.term(), found.votedFor());
+            return new HardState(true, valid, found.term(), found.votedFor());
         }
     }
 

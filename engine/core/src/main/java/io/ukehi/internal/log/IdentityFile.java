@@ -13,8 +13,8 @@ import java.util.List;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Whose data directory this is: cluster, group, member and the id of its log. Written when the directory is first
- * used, in two copies: see {@link TwoCopyFile}. Behind its first 16 bytes,
+ * Records the owner of a data directory: its cluster, group and member, and the id of its log. The file is written when
+ * the directory is first used, in two copies: see {@link TwoCopyFile}. After its first 16 bytes,
  * <pre>
  *   16              24              32      36      40              48
  *  +---------------+---------------+-------+-------+---------------+-------------------+
@@ -24,9 +24,9 @@ import org.agrona.MutableDirectBuffer;
  * Group -<i>n</i> means that the directory has no log, but the directories of <i>n</i> groups. Versions that do not
  * know groups refuse it.
  * <p>
- * Member 0: a converted log, which belongs to the first member that starts on it. The incarnation of a cluster is 0
- * until an operator gives up a lost quorum. The remaining members then have a new incarnation, and the lost ones cannot
- * return.
+ * Member 0 marks a converted log, which belongs to the first member that starts on it. The incarnation of a cluster is
+ * 0 until an operator gives up a lost quorum. The remaining members then have a new incarnation, and the lost ones
+ * cannot return.
  */
 public final class IdentityFile
 {
@@ -100,7 +100,7 @@ public final class IdentityFile
         }
     }
 
-    /** What stands in place of a group's id if a directory holds the directories of so many groups. */
+    /** What stands in place of a group's id if a directory holds the directories of this many groups. */
     public static int ofGroups(final int count)
     {
         return -count;
@@ -204,8 +204,8 @@ public final class IdentityFile
     /**
      * Reads the identity of a directory without changing anything.
      *
-     * @param faults receives a fault for each unsound copy.
-     * @return null if there is no sound file.
+     * @param faults receives a fault for each invalid copy.
+     * @return null if there is no valid file.
      */
     public static Identity inspect(final Storage storage, final List<WalFault> faults)
     {
@@ -215,8 +215,8 @@ public final class IdentityFile
         }
         try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
-            final int sound = file.inspect(faults, RecoveryCase.BAD_IDENTITY, "the owner of the directory is unknown");
-            return 0 == sound ? null : identity(file);
+            final int valid = file.inspect(faults, RecoveryCase.BAD_IDENTITY, "the owner of the directory is unknown");
+            return 0 == valid ? null : identity(file);
         }
     }
 }

@@ -34,7 +34,7 @@ public final class LogConfig
     long bootId;
     long logId;
     long secret;
-    long forcePauseNs;
+    long fsyncPauseNs;
     ErrorHandler errorHandler = error -> {};
 
     /** Learns that the disk has become full, usually on the flusher's thread. */
@@ -58,14 +58,17 @@ public final class LogConfig
         return this;
     }
 
-    /** How much of the next segment is allocated between two forces, in bytes. */
+    /** How much of the next segment is allocated between two fsyncs, in bytes. */
     public LogConfig allocationSliceLength(final int bytes)
     {
         allocationSliceLength = bytes;
         return this;
     }
 
-    /** What the disk is given as a whole, in bytes. Simulated disks have shorter pages, as their segments are short. */
+    /**
+     * The length of a page, the unit in which data is written to the disk, in bytes. Simulated disks have shorter
+     * pages, as their segments are short.
+     */
     public LogConfig pageLength(final int bytes)
     {
         pageLength = bytes;
@@ -130,10 +133,10 @@ public final class LogConfig
         return this;
     }
 
-    /** Least value of {@link LogFlusher#pauseNs()} after a force. */
-    public LogConfig forcePauseNs(final long ns)
+    /** Minimum value of {@link LogFlusher#pauseNs()} after an fsync. */
+    public LogConfig fsyncPauseNs(final long ns)
     {
-        forcePauseNs = ns;
+        fsyncPauseNs = ns;
         return this;
     }
 
@@ -145,7 +148,7 @@ public final class LogConfig
     /** The flags that every durable mark has at this level. */
     int markFlags()
     {
-        return Durability.ASYNC == durability ? DurableMark.UNFORCED : 0;
+        return Durability.ASYNC == durability ? DurableMark.UNSYNCED : 0;
     }
 
     /**

@@ -6,12 +6,13 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 
 /**
- * The log's helper. It makes entries durable in groups ({@link Durability#BATCH}): each force covers everything that
- * has accumulated during the one before. It also runs the {@link SegmentSupply} and the {@link LogScrub}.
+ * Does the log's background work. It makes entries durable in groups ({@link Durability#BATCH}): each fsync covers
+ * everything that has accumulated during the one before. It also runs the {@link SegmentSupply} and the
+ * {@link LogScrub}.
  * <p>
  * It has no thread; a separate thread or the simulator calls {@link #doWork()}. The duty cycle waits for it only before
- * a cut ({@link #pause()}). After a failure the flusher does nothing more, and the duty cycle stops the node with that
- * error.
+ * a truncation ({@link #pause()}). After a failure the flusher does nothing more, and the duty cycle stops the node
+ * with that error.
  */
 public final class LogFlusher implements Agent
 {
@@ -27,7 +28,7 @@ public final class LogFlusher implements Agent
     private volatile long restRequest;
     private volatile long restGranted;
     private volatile Runnable waker = () -> {};
-    /** Whether the last step has forced a batch. */
+    /** Whether the last step has fsynced a batch. */
     private boolean hasSynced;
 
     LogFlusher(
@@ -123,7 +124,7 @@ public final class LogFlusher implements Agent
         return hasSynced && 0 == (restRequest & 1) ? writer.pace.pauseNs() : 0;
     }
 
-    /** Whether the flusher writes and forces appended entries. Otherwise the duty cycle does. */
+    /** Whether the flusher writes and fsyncs appended entries. Otherwise the duty cycle does. */
     public boolean isBatching()
     {
         return isBatching;
@@ -158,7 +159,7 @@ public final class LogFlusher implements Agent
         final Throwable thrown = failure;
         if (null != thrown)
         {
-            throw new StorageException("the log failed and is written no more: " + thrown.getMessage(), thrown);
+            throw new StorageException("the log has failed and accepts no more writes: " + thrown.getMessage(), thrown);
         }
     }
 

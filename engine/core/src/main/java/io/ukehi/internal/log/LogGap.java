@@ -78,7 +78,7 @@ final class LogGap
             {
                 chain.add(segment);
             }
-            goOnBehind();
+            continueAfterGap();
         });
         if (null != detached && !detached.hasNextGap(chain.active, tail))
         {
@@ -88,7 +88,7 @@ final class LogGap
     }
 
     /** These entries were durable once. What is read now may only be in memory, so it is written again. */
-    private void goOnBehind()
+    private void continueAfterGap()
     {
         final LogSegment active = chain.active;
         if (!active.isWritable)

@@ -7,9 +7,9 @@ import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.StorageException;
 
 /**
- * Reads entries of an open log in place, run by run. Entries that this process has just stored are trusted. Those of
- * sealed segments are checked again ({@link SealedReader}), and repaired from other members if they are damaged ({@link
- * FrameRepair}). Duty-cycle thread; reading allocates nothing.
+ * Reads entries of an open log in place, one run of consecutive entries at a time. Entries that this process has just
+ * stored are trusted. Those of sealed segments are checked again ({@link SealedReader}), and repaired from other
+ * members if they are damaged ({@link FrameRepair}). Duty-cycle thread; reading allocates nothing.
  */
 final class LogReads
 {

@@ -23,21 +23,21 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Reads a log at a start, after an orderly close or a crash, and prepares it for further entries.
+ * Reads a log at a start, after a clean close or a crash, and prepares it for further entries.
  * <p>
  * It follows the entries from the first segment to the last: each must be intact and continue the one before. {@link
  * RecoveryTable} classifies the place where they end, and the kind of the result says what happens:
  * <ul>
  *   <li><b>clean</b>: nothing to do;</li>
  *   <li><b>torn</b>: bytes of a batch that was never reported durable. They are overwritten with zeros, and these are
- *   forced before anything is appended. Otherwise a later start could take a surviving frame for a valid one;</li>
+ *   fsynced before anything is appended. Otherwise a later start could take a surviving frame for a valid one;</li>
  *   <li><b>unforced</b>: an {@code ASYNC} log lost entries because the machine stopped. The rest is set aside, and the
  *   node is in doubt;</li>
  *   <li><b>damaged</b>: by {@link CorruptionPolicy} the start is refused with nothing changed, or the rest is set aside
  *   as well.</li>
  * </ul>
- * Recovery first reads everything, then writes the {@link DoubtFile}, then sets files aside, then cuts the log. After
- * an interruption the next start finds the same damage, or a log that is cut already, and the doubt.
+ * Recovery first reads everything, then writes the {@link DoubtFile}, then sets files aside, then truncates the log.
+ * After an interruption the next start finds the same damage, or a log that is truncated already, and the doubt.
  */
 final class LogRecovery
 {
@@ -57,7 +57,7 @@ final class LogRecovery
     private final SegmentScan broken;
     /** The node was in doubt when its last run ended, perhaps in the middle of a repair. */
     private boolean isRepairUnsure;
-    /** Of the newest segment as it was found; null if recovery has created that segment. */
+    /** The marks of the newest segment as it was found; null if recovery has created that segment. */
     private SegmentMarks marks;
     private int tornBytes;
     private List<String> setAside = List.of();
@@ -269,7 +269,7 @@ final class LogRecovery
         newest.next = null;
         if (newest.isOlder())
         {
-            goOnBehindOlder(newest);
+            continueAfterOlder(newest);
             return;
         }
         newest.attach(storage.open(newest.file().name(), config.writableMapping()), true);
@@ -303,7 +303,7 @@ final class LogRecovery
      * A file of the earlier implementation is never written to. A torn tail stays, because each start reads it in the
      * same way. If other bytes must be removed, a native segment replaces the whole file.
      */
-    private void goOnBehindOlder(final LogSegment newest)
+    private void continueAfterOlder(final LogSegment newest)
     {
         if (found.isHeld())
         {
@@ -328,8 +328,8 @@ final class LogRecovery
     }
 
     /**
-     * Writes again what the newest mark does not cover. An earlier force may have failed on these pages. The operating
-     * system then treats them as clean, and a later force alone would not write them.
+     * Writes again what the newest mark does not cover. An earlier fsync may have failed on these pages. The operating
+     * system then treats them as clean, and a later fsync alone would not write them.
      */
     private void rewrite(final LogSegment newest)
     {
@@ -340,7 +340,7 @@ final class LogRecovery
     }
 
     /**
-     * The last run may have ended because a write or a force of a repair failed. Then the page cache may have sound
+     * The last run may have ended because a write or an fsync of a repair failed. Then the page cache may have valid
      * entries while the disk still has the damage, although older marks cover it. Until the doubt has ended, every
      * start writes all entries again.
      */
@@ -366,9 +366,9 @@ final class LogRecovery
     }
 
     /**
-     * Forces everything that was read. It may come from the page cache of a process that died before its force, and
-     * from now on it counts as durable. Then writes a new mark, which must not cover anything that is not forced. The
-     * new mark no longer says that the log was closed in order.
+     * Fsyncs everything that was read. It may come from the page cache of a process that died before its fsync, and
+     * from now on it counts as durable. Then writes a new mark, which must not cover anything that is not fsynced. The
+     * new mark no longer says that the log was closed cleanly.
      */
     private void makeDurable()
     {

@@ -36,14 +36,14 @@ final class LogScrub implements AutoCloseable
     volatile long damagedIndex;
     /** Bytes of intact frames that were read so far. */
     volatile long checkedBytes;
-    // Of the flusher's thread.
+    // Used by the flusher's thread.
     private final FileWindow window = new FileWindow();
     private StorageFile file;
     /** Null unless the segment has an older format. */
     private OlderFrame older;
     private int position;
     private long sliceBeganNs;
-    // Of the duty cycle.
+    // Used by the duty cycle.
     private long lastSequence = -1;
 
     LogScrub(final Storage storage, final LogConfig config, final NanoClock clock)

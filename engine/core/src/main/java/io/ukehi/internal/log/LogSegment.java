@@ -13,8 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * One file of the log: header, frames, zeros. It remembers the position of every 1024th entry. Readers usually continue
  * after their last entry, so they rarely search; a search walks over the frames between.
  * <p>
- * Only the duty-cycle thread writes it. Bytes before {@link #end} do not change until a cut, so the flusher may read
- * them when they were handed over. No other thread reads the bytes after it.
+ * Only the duty-cycle thread writes it. Bytes before {@link #end} do not change until a truncation, so the flusher may
+ * read them when they were handed over. No other thread reads the bytes after it.
  */
 final class LogSegment
 {
@@ -132,7 +132,7 @@ final class LogSegment
     }
 
     /** Removes an entry and all after it, and overwrites them with zeros in memory. Returns the number of bytes. */
-    int cut(final long index, final int newEnd)
+    int truncateFrom(final long index, final int newEnd)
     {
         final int oldEnd = end;
         end = newEnd;
@@ -144,14 +144,14 @@ final class LogSegment
     /** Overwrites what follows {@link #end} with zeros, also in the file. Returns the number of bytes. */
     int clearRest()
     {
-        final int used = usedBehindEnd();
+        final int used = usedAfterEnd();
         buffer().setMemory(end, used, (byte)0);
         file.write(end, used);
         return used;
     }
 
     /** Number of bytes from {@link #end} to the last one that is not zero. */
-    int usedBehindEnd()
+    int usedAfterEnd()
     {
         final UnsafeBuffer bytes = buffer();
         int last = length;

@@ -117,7 +117,7 @@ final class LogSync
         onDurable();
     }
 
-    /** While the flusher rests: writes a mark of how far the log is durable, and forces it. */
+    /** While the flusher rests: writes a mark of how far the log is durable, and fsyncs it. */
     void fsyncMark()
     {
         writer.fsyncMark(0, commitIndex);
@@ -148,7 +148,7 @@ final class LogSync
         }
     }
 
-    /** Makes everything durable, and marks the log as closed in order. */
+    /** Makes everything durable, and marks the log as closed cleanly. */
     void finish()
     {
         flusher.checkFailure();
@@ -163,7 +163,7 @@ final class LogSync
         supply.onClosed(chain.active);
     }
 
-    /** With {@code ASYNC} nothing was forced since the log was opened, neither segments nor names. This does it. */
+    /** With {@code ASYNC} nothing was fsynced since the log was opened, neither segments nor names. This does it. */
     private void fsyncUnsynced()
     {
         for (int i = 0; i < chain.count(); i++)

@@ -11,7 +11,7 @@ import io.ukehi.internal.storage.StorageFile;
 
 /**
  * Removes the end of an open log, or replaces the whole log by a snapshot. Both are durable on return, and a crash at
- * any step is harmless (wal-format.md, "A cut"). Duty-cycle thread; waits for the disk.
+ * any step is harmless (wal-format.md, "Truncation"). Duty-cycle thread; waits for the disk.
  */
 final class LogTruncation
 {
@@ -48,7 +48,7 @@ final class LogTruncation
     /**
      * Removes an entry and all after it. First it lowers the mark, so that no missing entry counts as damage. Then it
      * deletes later segments, the newest first, and overwrites the rest with zeros. After a crash the log is as it was,
-     * is cut less far, or has a torn tail.
+     * is only partly truncated, or has a torn tail.
      */
     void truncateFrom(final long index)
     {
@@ -56,11 +56,11 @@ final class LogTruncation
         sync.whileResting(() ->
         {
             reads.reset();
-            cut(index);
+            truncate(index);
         });
     }
 
-    private void cut(final long index)
+    private void truncate(final long index)
     {
         final int keep = chain.placeOf(index);
         final LogSegment segment = chain.get(keep).isOlder() ? replace(keep, index) : shorten(keep, index);
@@ -76,14 +76,14 @@ final class LogTruncation
         final LogSegment segment = chain.get(keep);
         if (!segment.isWritable)
         {
-            CoverageMark.CUT_INTO_SEALED_SEGMENT.hit();
+            CoverageMark.TRUNCATION_INTO_SEALED_SEGMENT.hit();
             segment.attach(storage.open(segment.file().name(), config.writableMapping()), true).close();
         }
-        final int cutAt = segment.positionOf(index);
-        sync.writer.reset(segment, cutAt, index - 1, false);
+        final int end = segment.positionOf(index);
+        sync.writer.reset(segment, end, index - 1, false);
         sync.fsyncMark();
         removeAfter(keep);
-        segment.file().write(cutAt, segment.cut(index, cutAt));
+        segment.file().write(end, segment.truncateFrom(index, end));
         segment.file().fsync();
         return segment;
     }
@@ -110,7 +110,7 @@ final class LogTruncation
         {
             return;
         }
-        CoverageMark.CUT_ACROSS_SEGMENTS.hit();
+        CoverageMark.TRUNCATION_ACROSS_SEGMENTS.hit();
         supply.reset(chain.get(keep).sequence + 1);
         while (chain.count() - 1 > keep)
         {
@@ -146,7 +146,7 @@ final class LogTruncation
             reads.reset();
             if (tail.index() >= chain.first().firstIndex)
             {
-                cut(chain.first().firstIndex);
+                truncate(chain.first().firstIndex);
             }
             tail.set(index, term, token, clusterTimeNs, frameCrc);
             final LogSegment segment = chain.active;

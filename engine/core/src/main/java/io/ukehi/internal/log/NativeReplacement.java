@@ -13,8 +13,8 @@ import org.agrona.BitUtil;
  * Replaces a segment of the earlier implementation by a native one with only its first entries. The older files are
  * never written to, not even to remove entries.
  * <p>
- * The entries are framed into {@code NAME.new}, with a durable mark that covers them. That file is forced and renamed
- * over the old one, and the directory is forced. After a crash the unchanged old file or the complete new one exists.
+ * The entries are framed into {@code NAME.new}, with a durable mark that covers them. That file is fsynced and renamed
+ * over the old one, and the directory is fsynced. After a crash the unchanged old file or the complete new one exists.
  * The next start removes an unfinished {@code NAME.new}. Waits for the disk; allocates.
  */
 final class NativeReplacement
@@ -111,7 +111,7 @@ final class NativeReplacement
         final long wanted = Math.max(config.segmentLength, BitUtil.align(length, SegmentHeader.LENGTH));
         if (wanted > Integer.MAX_VALUE)
         {
-            throw new StorageException(source.file().name() + " is too long to be cut at entry " + lastIndex);
+            throw new StorageException(source.file().name() + " is too long to be truncated at entry " + lastIndex);
         }
         return (int)wanted;
     }

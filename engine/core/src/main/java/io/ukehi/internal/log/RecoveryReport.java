@@ -6,14 +6,15 @@ import java.util.List;
 /**
  * What recovery found, and what it did about it.
  *
- * @param firstIndex     of the oldest entry.
- * @param lastIndex      of the newest.
- * @param commitIndex    up to which the log is known to be committed, at most {@code lastIndex}. The state machine may
- *                       apply these entries before the node has heard a peer. 0 if damage has ended the log.
- * @param segments       number of files.
+ * @param firstIndex     the index of the oldest entry.
+ * @param lastIndex      the index of the newest entry.
+ * @param commitIndex    the index up to which the log is known to be committed, at most {@code lastIndex}. The state
+ *                       machine may apply these entries before the node has heard a peer. 0 if damage has ended the
+ *                       log.
+ * @param segments       the number of segment files.
  * @param tornBytes      bytes after the last entry that were overwritten with zeros, and were never reported durable; 0
  *                       at a clean end.
- * @param isClosedClean  whether the log was closed in order.
+ * @param isClosedClean  whether the log was closed cleanly.
  * @param isSameBoot     whether the machine has not restarted since; false if unknown.
  * @param doubtfulTo     highest index that this node may have acknowledged and lost, found at this start or an earlier
  *                       one; 0 if there is none, {@link DoubtFile#UNBOUNDED} if no bound is known.

@@ -14,9 +14,9 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
  * longer needed ({@link SpareSegments}), and allocates and touches it in advance. It maps full segments again for
  * reading only, which frees their private pages.
  * <p>
- * The next segment is prepared twice as fast as the present one fills, so it is ready when that is half full. To
- * prepare it at once would cause thousands of page faults in a row. That would keep a processor busy for a tenth of a
- * second or more, on every member at about the same time, and slow down the duty cycles.
+ * The next segment is prepared twice as fast as the present one fills, so it is ready when that is half full. Preparing
+ * it at once would cause thousands of page faults in a row. That would keep a CPU busy for a tenth of a second or more,
+ * on every member at about the same time, and slow down the duty cycles.
  * <p>
  * The duty-cycle thread calls the methods with "duty" in their first sentence, and the flusher calls {@link #doWork()}.
  * Either thread may call the others while the flusher rests.
@@ -267,7 +267,7 @@ final class SegmentSupply implements AutoCloseable
         isFull = false;
     }
 
-    /** The log is closed in order. The next start need not find a segment that was prepared and never used. */
+    /** The log is closed cleanly. The next start need not find a segment that was prepared and never used. */
     void onClosed(final LogSegment newest)
     {
         segmentsFile.store(newest.sequence, config.bootId, false);

@@ -11,15 +11,16 @@ import io.ukehi.log.Durability;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Writes appended entries to the files and forces them, in the order of the log. A segment is durable to its end before
+ * Writes appended entries to the files and fsyncs them, in the order of the log. A segment is durable to its end before
  * the first byte of the next one is written. So an error in any segment but the last is damage, never the result of a
- * crash. With {@link Durability#ASYNC} it forces nothing, and "durable" means passed to the operating system, which
+ * crash. With {@link Durability#ASYNC} it fsyncs nothing, and "durable" means passed to the operating system, which
  * keeps written bytes when the process dies.
  * <p>
- * A forced batch comes with a mark that vouches for the batches before it. The mark goes into the header, or becomes
+ * An fsynced batch comes with a mark that vouches for the batches before it. The mark goes into the header, or becomes
  * one of the {@link Trailers}. The first two trailers go into the header, too: the first tells recovery their tag, and
- * the second that a trailer is durable and must be found. Before the trailers are removed, a forced mark in the header
- * ends that need. So the disk has the newest mark or the one before at every moment, as it has without trailers.
+ * the second that a trailer is durable and must be found. Before the trailers are removed, an fsynced mark in the
+ * header records that no trailer is required any more. So the disk has the newest mark or the one before at every
+ * moment, as it has without trailers.
  * <p>
  * Used by one thread at a time: the flusher ({@link Durability#BATCH}) or the duty cycle.
  */
@@ -32,7 +33,7 @@ final class SegmentWriter
     final LatencyHistogram fsyncTimes = new LatencyHistogram();
     final FsyncPace pace;
     private final long bootId;
-    /** Flags of every mark: {@link DurableMark#UNFORCED} or 0. */
+    /** Flags of every mark: {@link DurableMark#UNSYNCED} or 0. */
     private final int flags;
     private final boolean isSyncing;
     private LogSegment segment;
@@ -52,7 +53,7 @@ final class SegmentWriter
         this.clock = clock;
         this.mark = mark;
         this.trailers = new Trailers(config);
-        this.pace = new FsyncPace(config.forcePauseNs);
+        this.pace = new FsyncPace(config.fsyncPauseNs);
         this.bootId = config.bootId;
         this.flags = config.markFlags();
         this.isSyncing = Durability.ASYNC != config.durability;
@@ -107,8 +108,8 @@ final class SegmentWriter
 
     /**
      * Writes the zeros at the end of a segment once more. Usually they are on the disk already. But if an earlier
-     * process wrote them in a cut and its force failed, they may be in the page cache alone. The old bytes on the disk
-     * would then appear after the end one day, and count as damage.
+     * process wrote them in a truncation and its fsync failed, they may be in the page cache alone. The old bytes on
+     * the disk would then appear after the end one day, and count as damage.
      */
     private void finish(final long commitIndex)
     {
@@ -188,7 +189,7 @@ final class SegmentWriter
         durableIndex = index;
     }
 
-    /** Moves the mark back into the header, and removes the trailers. The next force makes the removal durable. */
+    /** Moves the mark back into the header, and removes the trailers. The next fsync makes the removal durable. */
     void endTrailers(final long commitIndex)
     {
         if (trailers.isNeeded())
@@ -202,7 +203,7 @@ final class SegmentWriter
     }
 
     /**
-     * Writes a batch, and then a mark that covers it. Nothing is forced here, so the mark need not wait for the next
+     * Writes a batch, and then a mark that covers it. Nothing is fsynced here, so the mark need not wait for the next
      * batch.
      */
     private void pass(final int end, final long index, final long commitIndex)
@@ -254,7 +255,7 @@ final class SegmentWriter
         beforeRepair.passTagTo(mark);
     }
 
-    /** Writes and forces a mark in the header, with {@link DurableMark#CLEAN} or 0. */
+    /** Writes and fsyncs a mark in the header, with {@link DurableMark#CLEAN} or 0. */
     void fsyncMark(final int newFlags, final long commitIndex)
     {
         nextSynced(newFlags, commitIndex);

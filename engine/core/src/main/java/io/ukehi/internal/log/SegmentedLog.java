@@ -38,7 +38,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     private final LogScrub scrub;
     private final LogSync sync;
     private final LogReads reads;
-    private final LogTruncation cut;
+    private final LogTruncation truncation;
     private final LogGap gap;
     private final TermIndex terms;
     private final LogTail tail;
@@ -59,7 +59,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         this.scrub = new LogScrub(storage, config, clock);
         this.reads = new LogReads(chain, storage, scrub, config.logId);
         this.sync = new LogSync(storage, config, clock, recovered, chain, scrub);
-        this.cut = new LogTruncation(storage, config, recovered, chain, sync, reads);
+        this.truncation = new LogTruncation(storage, config, recovered, chain, sync, reads);
         this.gap = new LogGap(storage, config, recovered, chain, sync);
     }
 
@@ -104,7 +104,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return recovery;
     }
 
-    /** The helper, which runs on its own thread. */
+    /** The flusher, which runs on its own thread. */
     public LogFlusher flusher()
     {
         return sync.flusher;
@@ -195,7 +195,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return index;
     }
 
-    /** As the port says. Also refuses a frame that is too long for a segment of this log. */
+    /** Follows the contract of the interface, and also refuses a frame that is too long for a segment of this log. */
     @Override
     public boolean verify(final EntryCursor cursor, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -349,8 +349,8 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return sync.writer.fsyncTimes;
     }
 
-    /** Pause between forces under load, by the settings or because the disk is throttled. Any thread. */
-    public long forcePauseNs()
+    /** Pause between fsyncs under load, by the settings or because the disk is throttled. Any thread. */
+    public long fsyncPauseNs()
     {
         return sync.flusher.isBatching() ? sync.writer.pace.pauseNs() : 0;
     }
@@ -361,13 +361,13 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return scrub.checkedBytes;
     }
 
-    /** After a crash the log is as it was, is cut less far, or has a torn tail. */
+    /** After a crash the log is as it was, is only partly truncated, or has a torn tail. */
     @Override
     public void truncateFrom(final long index)
     {
         Invariant.check(index >= firstIndex() && index <= tail.index(), "an entry that is held", index, tail.index());
         gap.setAside();
-        cut.truncateFrom(index);
+        truncation.truncateFrom(index);
     }
 
     /** The next mark contains the index, as a hint for the next start. */
@@ -421,11 +421,11 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         final long index, final long term, final long token, final long clusterTimeNs, final int frameCrc)
     {
         gap.setAside();
-        cut.resetTo(index, term, token, clusterTimeNs, frameCrc);
+        truncation.resetTo(index, term, token, clusterTimeNs, frameCrc);
     }
 
     /**
-     * Makes everything durable, marks the log as closed in order, and closes it. The flusher's thread must have ended.
+     * Makes everything durable, marks the log as closed cleanly, and closes it. The flusher's thread must have ended.
      * Idempotent. After a failure nothing is written.
      */
     @Override

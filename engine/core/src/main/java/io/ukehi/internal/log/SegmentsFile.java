@@ -14,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Records that a directory has a log, and which segment is the newest. So a start recognizes that the newest files are
- * missing, or all of them. In two copies: see {@link TwoCopyFile}. Behind its first 16 bytes,
+ * missing, or all of them. The file holds two copies: see {@link TwoCopyFile}. After its first 16 bytes,
  * <pre>
  *   16              24              32      36
  *  +---------------+---------------+-------+-----------------------+
@@ -29,10 +29,10 @@ import org.agrona.MutableDirectBuffer;
  *   <li>the first record is written when the first start has made its segment durable. Until then the directory counts
  *   as a new one.</li>
  * </ul>
- * Flag 1: names and bytes of newer segments are not forced ({@link Durability#ASYNC}), and neither is the record. If
- * segments are missing after a restart of the machine, the restart explains it.
+ * Flag 1 means that names and bytes of newer segments are not fsynced ({@link Durability#ASYNC}), and neither is the
+ * record. If segments are missing after a restart of the machine, the restart explains it.
  * <p>
- * The flusher's thread; either thread while the flusher rests.
+ * Used by the flusher's thread, or by either thread while the flusher rests.
  */
 public final class SegmentsFile implements AutoCloseable
 {
@@ -44,11 +44,11 @@ public final class SegmentsFile implements AutoCloseable
     private static final int NEWEST_OFFSET = TwoCopyFile.BODY_OFFSET;
     private static final int BOOT_OFFSET = NEWEST_OFFSET + Long.BYTES;
     private static final int FLAGS_OFFSET = BOOT_OFFSET + Long.BYTES;
-    private static final int UNFORCED = 1;
+    private static final int UNSYNCED = 1;
 
     private final Storage storage;
     private TwoCopyFile file;
-    /** Whether both copies are sound. If only one is, the other one must be written first. */
+    /** Whether both copies are valid. If only one is, the other one must be written first. */
     private boolean isWhole;
 
     private SegmentsFile(final Storage storage)
@@ -85,7 +85,7 @@ public final class SegmentsFile implements AutoCloseable
     /**
      * Reads which segment should be the newest, without changing anything.
      *
-     * @param faults receives a fault for each unsound copy.
+     * @param faults receives a fault for each invalid copy.
      * @return {@link SegmentScan#NO_SEQUENCE} if the directory has no record.
      */
     public static long inspect(final Storage storage, final List<WalFault> faults)
@@ -96,9 +96,9 @@ public final class SegmentsFile implements AutoCloseable
         }
         try (TwoCopyFile file = TwoCopyFile.openToRead(storage, FILE_NAME, MAGIC))
         {
-            final int sound = file.inspect(
+            final int valid = file.inspect(
                 faults, RecoveryCase.BAD_SEGMENTS, "it is unknown whether the newest segments are missing");
-            return 0 == sound ? SegmentScan.NO_SEQUENCE : file.record.getLong(NEWEST_OFFSET, LITTLE_ENDIAN);
+            return 0 == valid ? SegmentScan.NO_SEQUENCE : file.record.getLong(NEWEST_OFFSET, LITTLE_ENDIAN);
         }
     }
 
@@ -114,7 +114,7 @@ public final class SegmentsFile implements AutoCloseable
         return null == file ? SegmentScan.NO_SEQUENCE : file.record.getLong(NEWEST_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Whether segments may be missing because they were never forced and the machine has restarted. */
+    /** Whether segments may be missing because they were never fsynced and the machine has restarted. */
     boolean isLostWithMachine(final long bootId)
     {
         return null != file && isUnsynced() &&
@@ -123,7 +123,7 @@ public final class SegmentsFile implements AutoCloseable
 
     private boolean isUnsynced()
     {
-        return 0 != (file.record.getInt(FLAGS_OFFSET, LITTLE_ENDIAN) & UNFORCED);
+        return 0 != (file.record.getInt(FLAGS_OFFSET, LITTLE_ENDIAN) & UNSYNCED);
     }
 
     /** Called before a segment is used, when its name is as durable as the log. */
@@ -166,12 +166,12 @@ public final class SegmentsFile implements AutoCloseable
      * Stores the complete record durably. Creates the file if necessary.
      *
      * @param sequence   of the newest segment.
-     * @param bootId     of the machine's present run.
-     * @param isUnsynced whether this run creates further segments and does not force them.
+     * @param bootId     the machine's current boot id.
+     * @param isUnsynced whether this run creates further segments and does not fsync them.
      */
     void store(final long sequence, final long bootId, final boolean isUnsynced)
     {
-        final int flags = isUnsynced ? UNFORCED : 0;
+        final int flags = isUnsynced ? UNSYNCED : 0;
         if (null == file)
         {
             TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> put(record, sequence, bootId, flags));

@@ -9,8 +9,8 @@ import io.ukehi.log.StorageFullException;
 import java.util.ArrayDeque;
 
 /**
- * Keeps files of segments that are no longer needed, and reuses them for the next segments. To overwrite a page that
- * the operating system has in memory costs less than a new page, and the file is allocated on the disk.
+ * Keeps files of segments that are no longer needed, and reuses them for the next segments. Overwriting a page that the
+ * operating system has in memory costs less than a new page, and the file is allocated on the disk.
  * <p>
  * After a crash no old file may look like a segment of the log with its old entries. So the reuse has these steps:
  * <ol>
@@ -20,10 +20,10 @@ import java.util.ArrayDeque;
  *   <li>Header and marks are overwritten with zeros, durably at every level. Then the file is renamed to {@code
  *   wal-N.seg} ({@link Storage#recycle}). From now on recovery treats it as prepared and never used, in spite of its
  *   old frames.</li>
- *   <li>New frames overwrite the old ones. If nothing is forced ({@link Durability#ASYNC}), the whole file is
+ *   <li>New frames overwrite the old ones. If nothing is fsynced ({@link Durability#ASYNC}), the whole file is
  *   overwritten with zeros first. After a crash old frames may follow new ones. Their indexes are lower than all in the
- *   log, so the log ends before them, and recovery overwrites them with zeros. A segment that is full or closed in
- *   order ends in zeros.</li>
+ *   log, so the log ends before them, and recovery overwrites them with zeros. A segment that is full or closed cleanly
+ *   ends in zeros.</li>
  * </ol>
  * The files take no more room than the log did before, and are used before new ones are created. Used by the flusher,
  * or by either thread while the flusher rests.
@@ -31,9 +31,9 @@ import java.util.ArrayDeque;
 final class SpareSegments
 {
     /**
-     * Most files that are kept, unless they have more than {@link #MAX_LENGTH} bytes together. A log that never gives
-     * up more than that at once never needs a new file. The operating system would drop the pages of further ones
-     * before they are used.
+     * The maximum number of files that are kept. Fewer are kept if they would have more than {@link #MAX_LENGTH} bytes
+     * together. A log that never gives up more than that at once never needs a new file. The operating system would
+     * drop the pages of further ones before they are used.
      */
     static final int MAX_COUNT = 8;
     private static final int MIN_COUNT = 2;

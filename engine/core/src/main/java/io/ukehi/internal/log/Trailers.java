@@ -10,11 +10,11 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes durable marks behind the batches of the active segment. A batch, the zeros after it and its trailer are
+ * Writes durable marks after the batches of the active segment. A batch, the zeros after it and its trailer are
  * neighbouring pages, so the disk gets one write instead of two.
  * <p>
  * The newest durable trailer is the only record of how far the log is durable, so <b>no frame may overwrite it</b>. It
- * therefore keeps a distance that nearly every batch fits into. If one does not, {@link SegmentWriter} first forces a
+ * therefore keeps a distance that nearly every batch fits into. If one does not, {@link SegmentWriter} first fsyncs a
  * mark into the header. While batches are long, marks stay in the header, because so many zeros would cost more than a
  * second write.
  * <p>
@@ -34,7 +34,7 @@ final class Trailers
 
     private final int pageLength;
     /** What follows a batch: zeros, the trailer before if the new one has moved on, and the new one. */
-    private final ByteBuffer behind;
+    private final ByteBuffer afterBatch;
     private final UnsafeBuffer bytes;
     private final UnsafeBuffer newest = new UnsafeBuffer(new byte[TRAILER_LENGTH]);
     private int distance = MIN_DISTANCE;
@@ -47,8 +47,8 @@ final class Trailers
     {
         pageLength = config.pageLength;
         tag = config.secret ^ config.logId;
-        behind = ByteBuffer.allocateDirect(Math.min(MAX_DISTANCE, config.segmentLength) + 2 * pageLength);
-        bytes = new UnsafeBuffer(behind);
+        afterBatch = ByteBuffer.allocateDirect(Math.min(MAX_DISTANCE, config.segmentLength) + 2 * pageLength);
+        bytes = new UnsafeBuffer(afterBatch);
     }
 
     /** Whether the segment has a durable trailer. */
@@ -78,7 +78,7 @@ final class Trailers
         // The trailer gets a page of its own, so that a disk that loses one does not take frames and their mark.
         final long endOfPage = Math.max(BitUtil.align((long)end + distance + TRAILER_LENGTH, pageLength),
             BitUtil.align((long)end, pageLength) + pageLength);
-        return distance > MAX_DISTANCE || endOfPage > segmentLength || endOfPage - end > behind.capacity() ? NONE :
+        return distance > MAX_DISTANCE || endOfPage > segmentLength || endOfPage - end > afterBatch.capacity() ? NONE :
             Math.max(position, (int)endOfPage - TRAILER_LENGTH);
     }
 
@@ -89,7 +89,7 @@ final class Trailers
         mark.tag(tag, isInUse());
     }
 
-    /** Writes everything from the end of a batch to the end of its trailer. The caller forces it. */
+    /** Writes everything from the end of a batch to the end of its trailer. The caller fsyncs it. */
     void write(final StorageFile file, final int end, final int newPosition, final DurableMark mark)
     {
         zeros(newPosition + TRAILER_LENGTH - end);
@@ -100,7 +100,7 @@ final class Trailers
         }
         mark.putAsTrailer(newest, newPosition);
         bytes.putBytes(newPosition - end, newest, 0, TRAILER_LENGTH);
-        file.writeAhead(end, behind);
+        file.writeAhead(end, afterBatch);
         isNeeded = isInUse();
         position = newPosition;
     }
@@ -109,14 +109,14 @@ final class Trailers
     void erase(final StorageFile file, final int end)
     {
         zeros(position + TRAILER_LENGTH - end);
-        file.writeAhead(end, behind);
+        file.writeAhead(end, afterBatch);
         position = NONE;
         isNeeded = false;
     }
 
     private void zeros(final int length)
     {
-        behind.clear().limit(length);
+        afterBatch.clear().limit(length);
         bytes.setMemory(0, length, (byte)0);
     }
 }

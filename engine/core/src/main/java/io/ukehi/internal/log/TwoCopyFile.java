@@ -17,23 +17,23 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A small durable record in two copies, which are written and forced one after the other. {@link HardStateFile}, {@link
- * DoubtFile}, {@link IdentityFile} and others use it.
+ * A small durable record in two copies, which are written and fsynced one after the other. {@link HardStateFile},
+ * {@link DoubtFile}, {@link IdentityFile} and others use it.
  * <pre>
  *   0       4       8               16
  *  +-------+-------+---------------+------------------------------+
  *  | magic | CRC32C|  number  i64  | the record's own fields      |   zeros up to 512
  *  +-------+-------+---------------+------------------------------+
  * </pre>
- * Sectors at 0 and 512 of a file of 4096 bytes. The sound copy with the higher number counts. The CRC32C covers the
+ * Sectors at 0 and 512 of a file of 4096 bytes. The valid copy with the higher number counts. The CRC32C covers the
  * rest of the sector. A start may find:
  * <ul>
  *   <li>two copies of one record: it was stored;</li>
  *   <li>a record and the one before it: the power failed between the two writes. The newer one counts, although its
  *   store was never reported;</li>
- *   <li>one sound copy: the other one was torn while a newer record was written, or was damaged later. The sound copy
+ *   <li>one valid copy: the other one was torn while a newer record was written, or was damaged later. The valid copy
  *   counts in both cases. If each record had a single copy, damage to the newest would bring back the one before;</li>
- *   <li>no sound copy: the record is lost.</li>
+ *   <li>no valid copy: the record is lost.</li>
  * </ul>
  * One thread.
  */
@@ -74,7 +74,7 @@ final class TwoCopyFile implements AutoCloseable
         return new TwoCopyFile(storage.open(name, Storage.Mapping.READ_ONLY), magic);
     }
 
-    /** Opens a file that exists, and makes its record and its name durable. Returns null if no copy is sound. */
+    /** Opens a file that exists, and makes its record and its name durable. Returns null if no copy is valid. */
     static TwoCopyFile openDurably(final Storage storage, final String name, final int magic)
     {
         final TwoCopyFile found = open(storage, name, magic);
@@ -132,12 +132,12 @@ final class TwoCopyFile implements AutoCloseable
     /**
      * Reads the record that counts into {@link #record}, changing nothing.
      *
-     * @return number of sound copies. If it is 0, the record is zeros.
+     * @return number of valid copies. If it is 0, the record is zeros.
      */
     int read()
     {
-        final boolean even = isSound(0);
-        final boolean odd = isSound(1);
+        final boolean even = isValid(0);
+        final boolean odd = isValid(1);
         if (even || odd)
         {
             final int offset = offset(even && (!odd || numberIn(offset(0)) > numberIn(offset(1))) ? 0 : 1);
@@ -148,21 +148,21 @@ final class TwoCopyFile implements AutoCloseable
     }
 
     /**
-     * Reads the record that counts, and writes and forces both copies, the older one first. It does so even if they are
-     * equal. An earlier process may have died before its force, or its force may have failed. Then the disk may lack
-     * what the page cache has, and a force without a new write would change nothing.
+     * Reads the record that counts, and writes and fsyncs both copies, the older one first. It does so even if they are
+     * equal. An earlier process may have died before its fsync, or its fsync may have failed. Then the disk may lack
+     * what the page cache has, and an fsync without a new write would change nothing.
      *
-     * @return whether there was a sound copy.
+     * @return whether there was a valid copy.
      */
     boolean recover()
     {
-        final int sound = read();
-        if (0 == sound)
+        final int valid = read();
+        if (0 == valid)
         {
             return false;
         }
-        final int counted = isSound(0) && number == numberIn(offset(0)) ? 0 : 1;
-        if (1 == sound || numberIn(offset(0)) != numberIn(offset(1)))
+        final int counted = isValid(0) && number == numberIn(offset(0)) ? 0 : 1;
+        if (1 == valid || numberIn(offset(0)) != numberIn(offset(1)))
         {
             CoverageMark.HARD_STATE_REPAIRED.hit();
         }
@@ -175,23 +175,23 @@ final class TwoCopyFile implements AutoCloseable
      * Reads the record that counts, as {@link #read()} does, and reports what is wrong with the file.
      *
      * @param faults  receives the faults.
-     * @param unsound the kind of a copy that is not sound.
+     * @param invalid the kind of a copy that is not valid.
      * @param loss    what it means that no copy is.
      */
-    int inspect(final List<WalFault> faults, final RecoveryCase unsound, final String loss)
+    int inspect(final List<WalFault> faults, final RecoveryCase invalid, final String loss)
     {
-        final int sound = read();
-        if (sound < 2)
+        final int valid = read();
+        if (valid < 2)
         {
-            faults.add(new WalFault(unsound, file.name(), offset(isSound(0) ? 1 : 0), 0, null, null,
-                1 == sound ? "the other copy counts; the next start writes both again" : loss));
+            faults.add(new WalFault(invalid, file.name(), offset(isValid(0) ? 1 : 0), 0, null, null,
+                1 == valid ? "the other copy counts; the next start writes both again" : loss));
         }
         if (!isRestZero())
         {
             faults.add(new WalFault(RecoveryCase.BAD_PADDING, file.name(), 2L * StorageFile.SECTOR_LENGTH, 0,
-                null, null, "behind both copies"));
+                null, null, "after both copies"));
         }
-        return sound;
+        return valid;
     }
 
     /**
@@ -242,7 +242,7 @@ final class TwoCopyFile implements AutoCloseable
         }
     }
 
-    private boolean isSound(final int copy)
+    private boolean isValid(final int copy)
     {
         return FILE_LENGTH == file.length() &&
             magic == file.buffer().getInt(offset(copy) + MAGIC_OFFSET, LITTLE_ENDIAN) &&

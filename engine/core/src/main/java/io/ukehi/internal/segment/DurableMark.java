@@ -11,9 +11,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A node's record of how far its log was durable. After a crash it tells a torn tail, which was never reported durable,
- * from damage to durable entries. It is written with the next batch, so it costs no force of its own. It lies in the
- * header of the newest segment, in one of two sectors in turn, or as a <b>trailer</b> behind that batch, where it
- * costs no write of its own either ({@link SegmentMarks}). Never replicated.
+ * from damage to durable entries. It is written with the next batch, so it costs no fsync of its own. It lies in the
+ * header of the newest segment, in one of two sectors in turn, or as a <b>trailer</b> after that batch, where it costs
+ * no write of its own either ({@link SegmentMarks}). Never replicated.
  * <pre>
  *   0               8       12      16              24              32
  *  +---------------+-------+-------+---------------+---------------+
@@ -30,13 +30,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class DurableMark
 {
-    /** The log was closed in order, and everything in it is durable. */
+    /** The log was closed cleanly, and everything in it is durable. */
     public static final int CLEAN = 1;
     /**
      * "Durable" means passed to the operating system ({@link Durability#ASYNC}). Such a mark counts only until the
      * machine restarts.
      */
-    public static final int UNFORCED = 2;
+    public static final int UNSYNCED = 2;
     /** Trailers with this mark's tag may follow the frames. */
     public static final int TAGGED = 4;
     /** The mark before this one is durable as a trailer, and later marks may exist only as trailers. */
@@ -131,7 +131,7 @@ public final class DurableMark
         target.putBytes(offset, sector, 0, StorageFile.SECTOR_LENGTH);
     }
 
-    /** Reads the newest sound mark of a segment's header; returns false and changes nothing if there is none. */
+    /** Reads the newest valid mark of a segment's header; returns false and changes nothing if there is none. */
     public boolean read(final DirectBuffer segment)
     {
         return read(segment, 0);
@@ -152,7 +152,7 @@ public final class DurableMark
 
     private long numberAt(final DirectBuffer buffer, final int offset, final int wantedFlags)
     {
-        return isSound(buffer, offset) &&
+        return isValid(buffer, offset) &&
             wantedFlags == (buffer.getInt(offset + FLAGS_OFFSET, LITTLE_ENDIAN) & wantedFlags) ?
             buffer.getLong(offset + NUMBER_OFFSET, LITTLE_ENDIAN) : 0;
     }
@@ -169,7 +169,7 @@ public final class DurableMark
     }
 
     /**
-     * Reads a sound mark. Later marks get numbers above all that were ever read. After a cut, a mark in an older
+     * Reads a valid mark. Later marks get numbers above all that were ever read. After a truncation, a mark in an older
      * segment may have a higher number than those of the newest segment, and must not win over a later mark beside it.
      */
     void decode(final DirectBuffer buffer, final int offset)
@@ -190,18 +190,18 @@ public final class DurableMark
         decode(sector, 0);
     }
 
-    /** Whether each of the two marks in a segment's header is sound or was never written. */
-    public boolean areSoundOrUnwritten(final DirectBuffer segment)
+    /** Whether each of the two marks in a segment's header is valid or was never written. */
+    public boolean areValidOrUnwritten(final DirectBuffer segment)
     {
-        return isSoundOrUnwritten(segment, offset(0)) && isSoundOrUnwritten(segment, offset(1));
+        return isValidOrUnwritten(segment, offset(0)) && isValidOrUnwritten(segment, offset(1));
     }
 
-    private boolean isSoundOrUnwritten(final DirectBuffer segment, final int offset)
+    private boolean isValidOrUnwritten(final DirectBuffer segment, final int offset)
     {
-        return isSound(segment, offset) || EntryFrame.isZero(segment, offset, StorageFile.SECTOR_LENGTH);
+        return isValid(segment, offset) || EntryFrame.isZero(segment, offset, StorageFile.SECTOR_LENGTH);
     }
 
-    private boolean isSound(final DirectBuffer segment, final int offset)
+    private boolean isValid(final DirectBuffer segment, final int offset)
     {
         return 0 != segment.getLong(offset + NUMBER_OFFSET, LITTLE_ENDIAN) &&
             segment.getInt(offset + CRC_OFFSET, LITTLE_ENDIAN) == computeCrc(segment, offset);
@@ -242,7 +242,7 @@ public final class DurableMark
 
     public boolean isUnsynced()
     {
-        return 0 != (flags & UNFORCED);
+        return 0 != (flags & UNSYNCED);
     }
 
     public long durableIndex()

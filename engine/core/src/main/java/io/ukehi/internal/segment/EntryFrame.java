@@ -11,7 +11,7 @@ import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of one log entry: on the leader's disk, on the wire and on every follower's disk the same.
+ * The bytes of one log entry. They are the same on the leader's disk, on the wire and on every follower's disk.
  * <pre>
  *   0               4               8                               16
  *  +---------------+---------------+-------------------------------+
@@ -24,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |  payload, then zeros up to a multiple of 8                  ...
  * </pre>
  * Little-endian. <b>length</b> is that of header and payload, without padding; 0 says that no frame follows. The
- * <b>CRC32C</b> covers the length and everything behind itself up to the end of the payload. <b>previous</b> is the
- * CRC32C of the frame before. This chain reveals an intact frame that does not belong here, because it is left over
+ * <b>CRC32C</b> covers the length and everything after the checksum up to the end of the payload. <b>previous</b> is
+ * the CRC32C of the frame before. This chain reveals an intact frame that does not belong here, because it is left over
  * from a removed suffix or was written to the wrong place. Padding is not covered by the checksum and is checked to be
  * zero instead.
  * <p>

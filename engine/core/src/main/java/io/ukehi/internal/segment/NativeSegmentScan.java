@@ -80,7 +80,7 @@ public final class NativeSegmentScan extends SegmentScan
         }
         SegmentHeader.before(buffer, before);
         return NO_SEQUENCE == sequenceBefore || (sequenceBefore + 1 == sequence() && before.isSame(tail)) ?
-            RecoveryTable.Header.SOUND : RecoveryTable.Header.UNCONNECTED;
+            RecoveryTable.Header.VALID : RecoveryTable.Header.UNCONNECTED;
     }
 
     private boolean isHeaderVouched(final RecoveryTable.Header found)
@@ -94,14 +94,14 @@ public final class NativeSegmentScan extends SegmentScan
         {
             case UNWRITTEN, HALF_STORED, BROKEN -> file().length() < SegmentHeader.LENGTH ?
                 "it is shorter than a header" : SegmentHeader.fault(crc, buffer);
-            case MISPLACED -> "it says of itself that it is segment " + SegmentHeader.sequence(buffer) + " of " +
+            case MISPLACED -> "its header says that it is segment " + SegmentHeader.sequence(buffer) + " of " +
                 SegmentHeader.segmentLength(buffer) + " bytes, but it has " + file().length();
             case FOREIGN ->
                 String.format("log id is %016x, expected %016x", SegmentHeader.logId(buffer), logId);
             case UNCONNECTED -> "it follows entry " + before.index() + " of term " + before.term() +
                 ", but the segment before it (" + SegmentFiles.fileName(sequenceBefore) + ") ends with entry " +
                 tail.index() + " of term " + tail.term();
-            case SOUND -> throw new AssertionError(found);
+            case VALID -> throw new AssertionError(found);
         };
     }
 
@@ -183,9 +183,9 @@ public final class NativeSegmentScan extends SegmentScan
     private String durability()
     {
         final String vouched = marks.isTrailerLost() ?
-            "the durable mark behind the last frame is destroyed, and frames may be lost with it" :
+            "the durable mark after the last frame is destroyed, and frames may be lost with it" :
             "durable up to offset " + marks.durablePosition();
-        return (isNewest || marks.isTrailerLost() ? vouched : "a segment that is not the newest is durable whole") +
+        return (isNewest || marks.isTrailerLost() ? vouched : "every segment but the newest is fully durable") +
             (0 == file().unreadableLength() ? "" :
                 "; the disk could not read " + file().unreadableLength() + " bytes of the file");
     }

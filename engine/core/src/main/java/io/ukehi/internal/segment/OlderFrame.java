@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The records of the earlier implementation's segment files, to be read only. Little-endian, packed one behind the
- * other, without alignment and without preallocation: the file ends behind the last record.
+ * The records of the earlier implementation's segment files, which are only read. The records are little-endian and
+ * packed one after the other, without alignment and without preallocation: the file ends after the last record.
  * <pre>
  *  file    0               4               8              12
  *         +---------------+---------------+---------------+-----
@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *    v1   | 24 + N    u32 |  term    u64  |  index   u64  | N        u32  | command | CRC  u32 |
  *         +---------------+---------------+---------------+---------------+---------+----------+
  * </pre>
- * The CRC is CRC-32 as of IEEE 802.3, of everything before it but the record's own length. That length is therefore
+ * The CRC is CRC-32 as in IEEE 802.3, of everything before it but the record's own length. That length is therefore
  * compared with N, which the checksum does cover: no flipped bit changes both.
  */
 public final class OlderFrame

@@ -62,7 +62,7 @@ public final class OlderSegmentScan extends SegmentScan
         if (OlderFrame.segmentId(buffer) != sequence())
         {
             return fault(RecoveryCase.MISPLACED_SEGMENT, 2 * Integer.BYTES, tail,
-                "it says of itself that it is segment " + OlderFrame.segmentId(buffer));
+                "its header says that it is segment " + OlderFrame.segmentId(buffer));
         }
         moveTo(OlderFrame.FILE_HEADER_LENGTH);
         return true;
@@ -105,16 +105,16 @@ public final class OlderSegmentScan extends SegmentScan
 
     private boolean judge(final int at, final LogTail tail)
     {
-        final int behind = findIntact(at + 1, tail);
-        if (behind >= 0 && follows(tail, behind))
+        final int intactAt = findIntact(at + 1, tail);
+        if (intactAt >= 0 && follows(tail, intactAt))
         {
             return fault(RecoveryCase.OLDER_APPENDED_BEHIND_TORN_TAIL, at, tail,
-                "entry " + frame.index(behind) + " follows it, at offset " + behind);
+                "entry " + frame.index(intactAt) + " follows it, at offset " + intactAt);
         }
         final int rest = buffer.capacity() - at;
         final boolean isTooShort = rest < OlderFrame.HEADER_LENGTH ||
             (frame.lengthByRecord(at) == frame.lengthByCommand(at) && frame.lengthByCommand(at) > rest);
-        if (behind < 0 && (isTooShort || EntryFrame.isZero(buffer, at, rest)))
+        if (intactAt < 0 && (isTooShort || EntryFrame.isZero(buffer, at, rest)))
         {
             return endsWith(RecoveryCase.OLDER_TORN_TAIL);
         }
@@ -124,7 +124,8 @@ public final class OlderSegmentScan extends SegmentScan
                 frame.crcExpected(at), frame.crcFound(at), "a record in the format " + format());
         }
         return fault(RecoveryCase.BAD_LENGTH, at, tail, isTooShort ? "the file ends within the record" :
-            "its length says " + frame.lengthByRecord(at) + " bytes, its command's " + frame.lengthByCommand(at));
+            "the record's length says " + frame.lengthByRecord(at) + " bytes, but its command's length implies " +
+            frame.lengthByCommand(at));
     }
 
     /** Offset of the first intact record of a later entry; -1 if there is none. */

@@ -16,7 +16,7 @@ import java.util.Set;
  * tools print it.
  * <p>
  * <b>Vouched for</b>: a durable mark says that this place was durable. <b>Newest</b>: no used segment follows.
- * <b>Forced</b>: the marks can be trusted. They cannot if the log was not forced ({@link Durability#ASYNC}) and the
+ * <b>Synced</b>: the marks can be trusted. They cannot if the log was not fsynced ({@link Durability#ASYNC}) and the
  * machine has restarted, because a mark may have reached the disk before the entries that it covers.
  */
 public final class RecoveryTable
@@ -33,17 +33,17 @@ public final class RecoveryTable
         /** Magic, version, length or checksum is wrong, or the file is too short for a header. */
         BROKEN,
 
-        /** Sound, but with another sequence or length. */
+        /** Valid, but with another sequence or length. */
         MISPLACED,
 
-        /** Sound, but of another log. */
+        /** Valid, but of another log. */
         FOREIGN,
 
-        /** Sound, but it does not continue the segment before it. */
+        /** Valid, but it does not continue the segment before it. */
         UNCONNECTED,
 
-        /** Sound, and continues the segment before. */
-        SOUND
+        /** Valid, and continues the segment before. */
+        VALID
     }
 
     /** What recovery may find instead of the next frame. */
@@ -93,8 +93,8 @@ public final class RecoveryTable
 
     /** A mark in the same segment vouches for a header. Any byte after a half-stored header vouches for it, too. */
     static final List<Line<Header>> HEADERS = List.of(
-        //       row                                found                          vouched newest forced
-        new Line<>(RecoveryCase.IN_USE,            EnumSet.of(Header.SOUND),       ANY, ANY, ANY),
+        //       row                                found                          vouched newest synced
+        new Line<>(RecoveryCase.IN_USE,            EnumSet.of(Header.VALID),       ANY, ANY, ANY),
         new Line<>(RecoveryCase.UNUSED_SEGMENT,    NOT_WRITTEN,                    NO,  YES, ANY),
         new Line<>(RecoveryCase.BAD_HEADER,        NOT_WRITTEN,                    YES, YES, YES),
         new Line<>(RecoveryCase.BAD_HEADER,        NOT_WRITTEN,                    ANY, NO,  YES),
@@ -107,7 +107,7 @@ public final class RecoveryTable
         new Line<>(RecoveryCase.UNFORCED_TAIL,     EnumSet.of(Header.UNCONNECTED), ANY, ANY, NO));
 
     static final List<Line<Place>> PLACES = List.of(
-        //       row                                found                          vouched newest forced
+        //       row                                found                          vouched newest synced
         new Line<>(RecoveryCase.CLEAN_END,         EnumSet.of(Place.ZEROS),        NO,  ANY, ANY),
         new Line<>(RecoveryCase.LOST_FRAMES,       EnumSet.of(Place.ZEROS),        YES, ANY, YES),
         new Line<>(RecoveryCase.UNFORCED_TAIL,     EnumSet.of(Place.ZEROS),        YES, ANY, NO),

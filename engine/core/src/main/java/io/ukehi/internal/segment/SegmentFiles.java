@@ -64,9 +64,9 @@ public final class SegmentFiles implements AutoCloseable
      * Opens the segments of a directory.
      *
      * @param logId  of the log to which they should belong; 0 for that of the first native segment.
-     * @param bootId of the machine's present run; 0 if unknown. If the newest mark has another one, and the log was not
-     *               closed in order, unforced entries are lost.
-     * @param isMarkExpected whether a log without any mark has lost unforced entries, too.
+     * @param bootId the machine's current boot id; 0 if unknown. If the newest mark has another one, and the log was
+     *               not closed cleanly, unsynced entries are lost.
+     * @param isMarkExpected whether a log without any mark has lost unsynced entries, too.
      */
     public static SegmentFiles open(
         final Storage storage, final long logId, final long bootId, final boolean isMarkExpected)
@@ -123,7 +123,7 @@ public final class SegmentFiles implements AutoCloseable
                 markFile = files.get(i).name();
             }
         }
-        // The first native segment is forced before a term is stored. So without native segments no native entry was
+        // The first native segment is fsynced before a term is stored. So without native segments no native entry was
         // lost.
         isSynced = null == markFile ? !isMarkExpected || isAllOlder() :
             !mark.isUnsynced() || mark.isClean() || (0 != bootId && bootId == mark.bootId());

@@ -128,7 +128,7 @@ public final class SegmentHeader
         return 0 == found || expected == found;
     }
 
-    /** Describes the error in an identity; null if it is sound. */
+    /** Describes the error in an identity; null if it is valid. */
     public static String fault(final Crc32c crc, final DirectBuffer buffer)
     {
         final int magic = buffer.getInt(MAGIC_OFFSET, LITTLE_ENDIAN);

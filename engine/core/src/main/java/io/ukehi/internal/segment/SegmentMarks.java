@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What the {@link DurableMark}s of one native segment say: the two in its header, and the trailers behind its frames.
+ * What the {@link DurableMark}s of one native segment say: the two in its header, and the trailers after its frames.
  * <p>
  * Only the newest segment of a log that was not closed has trailers. They are read here, before the frames, so a node
  * that is running meanwhile has written all frames that they vouch for. One thread; allocates.
@@ -30,8 +30,8 @@ public final class SegmentMarks
     {
         final boolean hasHeader = file.length() >= SegmentHeader.LENGTH;
         isMarked = hasHeader && newest.read(head);
-        isDamaged = hasHeader && !newest.areSoundOrUnwritten(head);
-        // If a mark is damaged, it may be the one that has ended the need.
+        isDamaged = hasHeader && !newest.areValidOrUnwritten(head);
+        // If a mark is damaged, it may be the one that recorded that no trailer is required any more.
         final long neededNumber = newest.isTrailerNeeded() && !isDamaged ? newest.number() - 1 : 0;
         isTrailerLost = isMarked && tagged.read(head, DurableMark.TAGGED) && readTrailers(file) < neededNumber;
     }
@@ -78,7 +78,7 @@ public final class SegmentMarks
         return highest;
     }
 
-    /** Whether the segment has any sound mark. */
+    /** Whether the segment has any valid mark. */
     public boolean isMarked()
     {
         return isMarked;
@@ -96,7 +96,7 @@ public final class SegmentMarks
         return isMarked ? newest.durablePosition() : SegmentHeader.LENGTH;
     }
 
-    /** Whether a mark in the header is neither sound nor unwritten. Its sector is never torn, so that is damage. */
+    /** Whether a mark in the header is neither valid nor unwritten. Its sector is never torn, so that is damage. */
     public boolean isDamaged()
     {
         return isDamaged;
@@ -125,7 +125,7 @@ public final class SegmentMarks
         }
     }
 
-    /** Whether a byte belongs to a sound sector of a trailer. */
+    /** Whether a byte belongs to a valid sector of a trailer. */
     public boolean isTrailerAt(final int position)
     {
         return trailers.get(position / SECTOR_LENGTH);

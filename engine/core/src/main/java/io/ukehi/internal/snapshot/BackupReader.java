@@ -32,7 +32,8 @@ public final class BackupReader
         manifest = SnapshotManifest.decode(head, 0, head.capacity());
         if (null == manifest || head.capacity() < SnapshotManifest.FILE_LENGTH)
         {
-            throw new SnapshotException("this is no backup of this version, or its beginning is damaged" + REMEDY);
+            throw new SnapshotException(
+                "this is not a backup that this version can read, or its beginning is damaged" + REMEDY);
         }
     }
 
@@ -43,7 +44,7 @@ public final class BackupReader
     }
 
     /**
-     * The next chunk, which is sound. Valid until the next call.
+     * The next chunk, which has been verified. The buffer is valid until the next call.
      *
      * @return null after the last one.
      * @throws SnapshotException if the backup is damaged or incomplete.
@@ -60,7 +61,7 @@ public final class BackupReader
         }
         final byte[] bytes = readChunk();
         chunk.wrap(bytes);
-        if (!SnapshotChunk.isSound(
+        if (!SnapshotChunk.isValid(
             crc, chunk, 0, bytes.length, manifest.index(), manifest.term(), nextChunk))
         {
             throw new SnapshotException("the backup is damaged in chunk " + nextChunk + " of " +
@@ -96,9 +97,9 @@ public final class BackupReader
         final UnsafeBuffer head = new UnsafeBuffer(new byte[SnapshotManifest.FILE_LENGTH]);
         manifest.encode(head, 0);
         out.write(head.byteArray());
-        for (DirectBuffer sound = next(); null != sound; sound = next())
+        for (DirectBuffer valid = next(); null != valid; valid = next())
         {
-            out.write(sound.byteArray());
+            out.write(valid.byteArray());
         }
     }
 

@@ -8,8 +8,8 @@ import java.nio.channels.ClosedChannelException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of a backup, from the files of a snapshot: the manifest in its full length, then all chunks. The snapshot
- * is kept until this is closed. One thread, which need not be the duty cycle's.
+ * Streams the bytes of a backup from the files of a snapshot: the manifest in its full length, then all chunks. The
+ * snapshot is kept until this is closed. One thread, which need not be the duty cycle's.
  */
 public final class BackupSource extends InputStream
 {
@@ -96,7 +96,7 @@ public final class BackupSource extends InputStream
             }
             throw ex;
         }
-        if (!SnapshotChunk.isSound(
+        if (!SnapshotChunk.isValid(
             crc, chunk, 0, chunk.capacity(), hold.manifest().index(), hold.manifest().term(), nextChunk++))
         {
             hold.isDamaged = true;

@@ -3,7 +3,7 @@ package io.ukehi.internal.snapshot;
 import io.ukehi.internal.checksum.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** CRC32C of a whole snapshot: over the CRC32C fields of its chunks, in order. One thread. */
+/** The CRC32C of a whole snapshot, computed over the CRC32C fields of its chunks, in order. One thread. */
 final class ContentCrc
 {
     private final Crc32c crc = new Crc32c();

@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
  *  +-------+-------+---------------+---------------+-------+-------+---------- - -+
  * </pre>
  * Little-endian. {@code length} is that of the payload, {@code number} counts the chunks of a snapshot from 0. The
- * CRC32C covers everything from 4 to the payload's end; It includes index, term and number, so a chunk in a wrong place
+ * CRC32C covers everything from 4 to the payload's end. It includes index, term and number, so a chunk in a wrong place
  * does not pass.
  */
 public final class SnapshotChunk
@@ -64,11 +64,11 @@ public final class SnapshotChunk
     }
 
     /**
-     * Whether a buffer contains a sound chunk of a snapshot.
+     * Whether a buffer contains a valid chunk of a snapshot.
      *
      * @param length available bytes. Those after the payload are ignored.
      */
-    public static boolean isSound(
+    public static boolean isValid(
         final Crc32c crc, final DirectBuffer buffer, final int offset, final int length,
         final long index, final long term, final int number)
     {

@@ -3,11 +3,11 @@ package io.ukehi.internal.snapshot;
 /**
  * Settings of a {@link SnapshotStore}.
  *
- * @param clusterId   of the cluster. Snapshots of other clusters are refused.
- * @param groupId     of the group in it.
- * @param chunkLength of the snapshots taken here, in bytes: see {@link SnapshotChunk}. It must be the same on all
- *                    members, or another leader cannot continue a transfer.
- * @param retention   snapshots kept, 1 or more.
+ * @param clusterId   the id of the cluster. Snapshots of other clusters are refused.
+ * @param groupId     the id of the group in that cluster.
+ * @param chunkLength the length of a chunk in the snapshots taken here, in bytes: see {@link SnapshotChunk}. It must be
+ *                    the same on all members, or another leader cannot continue a transfer.
+ * @param retention   the number of snapshots that are kept, 1 or more.
  */
 public record SnapshotConfig(long clusterId, int groupId, int chunkLength, int retention)
 {
@@ -21,11 +21,12 @@ public record SnapshotConfig(long clusterId, int groupId, int chunkLength, int r
     {
         if (!SnapshotChunk.isPossibleLength(chunkLength))
         {
-            throw new IllegalArgumentException("a chunk has a multiple of 512 bytes up to 1 MiB: " + chunkLength);
+            throw new IllegalArgumentException(
+                "the length of a chunk must be a multiple of 512 bytes, up to 1 MiB: " + chunkLength);
         }
         if (retention < 1)
         {
-            throw new IllegalArgumentException("at least one snapshot is kept: " + retention);
+            throw new IllegalArgumentException("at least one snapshot must be kept: " + retention);
         }
     }
 }

@@ -5,9 +5,9 @@ import java.util.Locale;
 /**
  * Names of a snapshot's files, and which of them contains a chunk.
  * <p>
- * The chunks are in several files, the parts. So a small snapshot takes little room, of a large one only the parts in
- * use are mapped, and one may exceed 2 GiB. Part 0 holds {@value #FIRST_PART_CHUNKS} chunk, each that follows as many
- * as all before it together, but never more than {@value #MAX_PART_LENGTH} bytes.
+ * The chunks are in several files, the parts. So a small snapshot takes little room, only the parts in use of a large
+ * snapshot are mapped, and a snapshot may exceed 2 GiB. Part 0 holds {@value #FIRST_PART_CHUNKS} chunk. Each later part
+ * holds as many chunks as all earlier parts together, but never more than {@value #MAX_PART_LENGTH} bytes.
  */
 final class SnapshotFiles
 {

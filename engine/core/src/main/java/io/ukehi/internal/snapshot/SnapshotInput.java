@@ -94,7 +94,7 @@ public final class SnapshotInput extends SnapshotHold implements SnapshotJob
             {
                 parts[part] = SnapshotPart.open(storage, stem, part, manifest.chunkLength(), Storage.Mapping.READ_ONLY);
             }
-            if (null == parts[part] || !parts[part].isSound(crc, manifest.index(), manifest.term(), next))
+            if (null == parts[part] || !parts[part].isValid(crc, manifest.index(), manifest.term(), next))
             {
                 isDamaged = true;
                 return 1;

@@ -25,17 +25,17 @@ import org.agrona.MutableDirectBuffer;
  * fields of all chunks, in order. The frame's CRC32C is that of the last entry in the snapshot. The next entry of the
  * log repeats it.
  *
- * @param clusterId     of the cluster.
- * @param groupId       of the group in it.
+ * @param clusterId     the id of the cluster.
+ * @param groupId       the id of the group in that cluster.
  * @param chunkLength   bytes from one chunk to the next: see {@link SnapshotChunk}.
- * @param index         of the last entry in the state.
- * @param term          of that entry.
+ * @param index         the index of the last entry in the state.
+ * @param term          the term of that entry.
  * @param token         fencing token of that entry.
- * @param clusterTimeNs of that entry, nanoseconds since the epoch.
- * @param stateDigest   of the state, 0 if the state machine has none.
+ * @param clusterTimeNs the cluster time of that entry, in nanoseconds since the epoch.
+ * @param stateDigest   the digest of the state, 0 if the state machine has none.
  * @param frameCrc      CRC32C of that entry's frame.
- * @param chunkCount    1 or more.
- * @param contentCrc    of all chunks.
+ * @param chunkCount    the number of chunks, 1 or more.
+ * @param contentCrc    the CRC32C of all chunks.
  * @param members       the membership configuration in force, encoded.
  */
 public record SnapshotManifest(
@@ -143,7 +143,7 @@ public record SnapshotManifest(
      * Reads a manifest.
      *
      * @param length available bytes. There may be more than the manifest has.
-     * @return null if there is no sound manifest.
+     * @return null if there is no valid manifest.
      */
     public static SnapshotManifest decode(final DirectBuffer buffer, final int offset, final int length)
     {

@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |length | crc   |  bytes                    | zeros up to 8 bytes  |
  *  +-------+-------+---------------------------+----------------------+
  * </pre>
- * The CRC32C covers the bytes. The file is not forced.
+ * The CRC32C covers the bytes. The file is not fsynced.
  */
 final class SnapshotNote implements SnapshotJob
 {
@@ -75,7 +75,7 @@ final class SnapshotNote implements SnapshotJob
         }
         catch (final StorageFullException ex)
         {
-            // What is there of the file has no sound checksum. It goes with the snapshot.
+            // A partly written file has no valid checksum. It is deleted with the snapshot.
         }
         isDone = true;
         return 1;

@@ -12,11 +12,11 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Writes a snapshot that is taken here or received from a leader. The duty cycle stores chunks in a {@link ChunkRing}.
- * It never waits: {@link #hasRoom()} tells whether there is room. The helper thread writes and forces the chunks, and
- * at last the manifest, which completes the snapshot.
+ * It never waits: {@link #hasRoom()} tells whether there is room. The helper thread writes and fsyncs the chunks, and
+ * finally the manifest, which completes the snapshot.
  * <p>
  * A received snapshot begins with its offer, the manifest under another name. After a crash the next process finds the
- * offer and the sound chunks, and continues from there.
+ * offer and the valid chunks, and continues from there.
  * <p>
  * The duty-cycle thread calls all methods except those of {@link SnapshotJob}.
  */
@@ -34,14 +34,14 @@ public final class SnapshotOutput implements SnapshotJob
         /** The disk is full. All files of the snapshot are removed. */
         DISK_FULL,
 
-        /** The received chunks do not match the manifest, although each is sound. All files are removed. */
+        /** The received chunks do not match the manifest, although each is valid. All files are removed. */
         DAMAGED,
 
         /** The snapshot was given up. Received chunks stay, so that a later transfer can continue. */
         ABANDONED
     }
 
-    /** Bytes that are written and forced at once. It is small, so that other forces on this disk do not wait long. */
+    /** Bytes that are written and fsynced at once. It is small, so that other fsyncs on this disk do not wait long. */
     private static final int STEP_LENGTH = 256 * 1024;
 
     private final Storage storage;
@@ -186,13 +186,13 @@ public final class SnapshotOutput implements SnapshotJob
     /**
      * Stores a received chunk. It must be the next one, and there must be room.
      *
-     * @return false if the chunk is not sound. Then nothing is stored.
+     * @return false if the chunk is not valid. Then nothing is stored.
      */
     public boolean put(final DirectBuffer source, final int offset, final int length)
     {
         Invariant.check(isReceived && nextChunk < chunkLimit, "a chunk has room", nextChunk);
         if (length > chunkLength || nextChunk >= manifest.chunkCount() ||
-            !SnapshotChunk.isSound(crc, source, offset, length, index, term, nextChunk))
+            !SnapshotChunk.isValid(crc, source, offset, length, index, term, nextChunk))
         {
             return false;
         }
@@ -323,7 +323,7 @@ public final class SnapshotOutput implements SnapshotJob
             {
                 number++;
                 final int last = Math.min(part.end(), manifest.chunkCount());
-                while (writtenChunks < last && part.isSound(crc, index, term, writtenChunks))
+                while (writtenChunks < last && part.isValid(crc, index, term, writtenChunks))
                 {
                     writtenCrc.add(part.crc(writtenChunks));
                     writtenChunks++;
@@ -350,9 +350,9 @@ public final class SnapshotOutput implements SnapshotJob
     }
 
     /**
-     * The last run may have ended because a force failed. The operating system then treats the pages as clean, although
-     * they are not on the disk, and no later force writes them. So the last part is written again. All earlier parts
-     * were forced before this one was begun.
+     * The last run may have ended because an fsync failed. The operating system then treats the pages as clean,
+     * although they are not on the disk, and no later fsync writes them. So the last part is written again. All earlier
+     * parts were fsynced before this one was begun.
      */
     private void rewriteLast()
     {

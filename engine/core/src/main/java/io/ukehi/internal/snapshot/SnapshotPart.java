@@ -10,7 +10,7 @@ import io.ukehi.internal.storage.StorageFile;
  * @param begin       number of its first chunk.
  * @param end         number of the first chunk after it.
  * @param chunkLength in bytes.
- * @param file        that closes with this object.
+ * @param file        the file, which is closed with this object.
  */
 record SnapshotPart(int begin, int end, int chunkLength, StorageFile file) implements AutoCloseable
 {
@@ -66,9 +66,9 @@ record SnapshotPart(int begin, int end, int chunkLength, StorageFile file) imple
     }
 
     /** Whether a chunk is intact and belongs to a snapshot. */
-    boolean isSound(final Crc32c crc, final long index, final long term, final int chunk)
+    boolean isValid(final Crc32c crc, final long index, final long term, final int chunk)
     {
-        return SnapshotChunk.isSound(crc, file.buffer(), offset(chunk), chunkLength, index, term, chunk);
+        return SnapshotChunk.isValid(crc, file.buffer(), offset(chunk), chunkLength, index, term, chunk);
     }
 
     @Override

@@ -29,11 +29,11 @@ public final class SnapshotStore
     private final List<SnapshotHold> uses = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private ErrorHandler errors = error -> {};
-    /** Of the newest snapshot in which a reader has found damage; 0 if none has. */
+    /** The index of the newest snapshot in which a reader has found damage; 0 if none has. */
     private long damagedIndex;
     private boolean wasFull;
     private SnapshotOutput output;
-    /** Of the last snapshot that was written; null before the first. */
+    /** The chunk ring of the last snapshot that was written; null before the first. */
     private ChunkRing ring;
 
     private SnapshotStore(final Storage storage, final SnapshotConfig config)
@@ -53,7 +53,7 @@ public final class SnapshotStore
         final SnapshotStore store = new SnapshotStore(storage, config);
         store.find();
         store.removeLeftovers();
-        while (!store.snapshots.isEmpty() && !store.isSound(store.snapshots.getLast()))
+        while (!store.snapshots.isEmpty() && !store.isValid(store.snapshots.getLast()))
         {
             final SnapshotManifest bad = store.snapshots.removeLast();
             store.damaged.add(SnapshotFiles.stem(bad));
@@ -115,7 +115,7 @@ public final class SnapshotStore
         }
     }
 
-    private boolean isSound(final SnapshotManifest manifest)
+    private boolean isValid(final SnapshotManifest manifest)
     {
         final Crc32c crc = new Crc32c();
         final ContentCrc content = new ContentCrc();
@@ -133,7 +133,7 @@ public final class SnapshotStore
             {
                 for (; chunk < Math.min(part.end(), manifest.chunkCount()); chunk++)
                 {
-                    if (!part.isSound(crc, manifest.index(), manifest.term(), chunk))
+                    if (!part.isValid(crc, manifest.index(), manifest.term(), chunk))
                     {
                         return false;
                     }
@@ -185,7 +185,7 @@ public final class SnapshotStore
 
     /**
      * Whether a reader has found damage in the newest snapshot. It stays until another one replaces it: the log may
-     * begin behind it, and the disk may return the right bytes at the next start.
+     * begin after it, and the disk may return the right bytes at the next start.
      */
     public boolean isNewestDamaged()
     {
@@ -287,8 +287,8 @@ public final class SnapshotStore
     }
 
     /**
-     * Writes a note beside a complete snapshot that has none. It goes with the snapshot. It may be lost in a crash, and
-     * is not written if the helper's queue is full.
+     * Writes a note beside a complete snapshot that has none. The note is deleted with the snapshot. It may be lost in
+     * a crash, and is not written if the helper's queue is full.
      */
     public void putNote(final SnapshotManifest manifest, final byte[] bytes)
     {

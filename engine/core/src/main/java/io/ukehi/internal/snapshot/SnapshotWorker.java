@@ -7,7 +7,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
- * Does the disk work of snapshots on a separate thread. On the log's flusher it would delay forces of the log, and thus
+ * Does the disk work of snapshots on a separate thread. On the log's flusher it would delay fsyncs of the log, and thus
  * acknowledgements.
  * <p>
  * It has no thread; a separate thread or the simulator calls {@link #doWork()}. After a failure of the storage it does

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** Identifies a run of the machine, by the random id that the operating system draws at each start. */
+/** Identifies one boot of the machine, by the id that the operating system chooses at random at each boot. */
 public final class BootId
 {
     private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
@@ -14,7 +14,7 @@ public final class BootId
     {
     }
 
-    /** A number for the machine's present run; 0 if the system has none. */
+    /** A number for the machine's current boot; 0 if the system has none. */
     public static long read()
     {
         try

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A file of a {@link FileStorage}, written and forced through its channel. */
+/** A file of a {@link FileStorage}, written and fsynced through its channel. */
 abstract class ChannelFile implements StorageFile
 {
     /** Most zeros that are written at once. */
@@ -98,7 +98,7 @@ abstract class ChannelFile implements StorageFile
         catch (final IOException ex)
         {
             // Some file systems notice a full disk only now.
-            throw FileStorage.failure("force", path, ex);
+            throw FileStorage.failure("fsync", path, ex);
         }
     }
 

@@ -195,7 +195,7 @@ public final class FileStorage implements Storage
         }
     }
 
-    /** Makes only the header durable. A force of the file would also write everything else that was never forced. */
+    /** Makes only the header durable. An fsync of the file would also write everything else that was never fsynced. */
     private static void clearHeader(final Path path)
     {
         try (FileChannel channel = FileChannels.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC))
@@ -258,7 +258,7 @@ public final class FileStorage implements Storage
         }
         catch (final IOException ex)
         {
-            throw failure("force", directory, ex);
+            throw failure("fsync", directory, ex);
         }
     }
 

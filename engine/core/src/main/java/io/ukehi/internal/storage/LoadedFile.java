@@ -117,7 +117,7 @@ final class LoadedFile extends ChannelFile
             }
             catch (final IOException ex)
             {
-                throw FileStorage.failure("make memory for", path, ex);
+                throw FileStorage.failure("allocate memory for", path, ex);
             }
             memory.wrap(buffer);
             view = memory.view();
@@ -159,7 +159,7 @@ final class LoadedFile extends ChannelFile
             }
             catch (final ClosedChannelException ex)
             {
-                // The channel is closed. The bytes may be sound.
+                // The channel is closed. The bytes may be valid.
                 throw FileStorage.failure("read", path, ex);
             }
             catch (final IOException ex)

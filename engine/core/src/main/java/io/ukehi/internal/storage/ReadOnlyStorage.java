@@ -69,7 +69,7 @@ public final class ReadOnlyStorage implements Storage
 
     private UnsupportedOperationException refusal()
     {
-        return new UnsupportedOperationException(directory + " is open for reading alone");
+        return new UnsupportedOperationException(directory + " is open only for reading");
     }
 
     @Override

@@ -107,7 +107,7 @@ public final class ScratchStorage implements Storage
         changed.clear();
     }
 
-    /** The buffer is the file, so writes and forces do nothing. */
+    /** The buffer is the file, so writes and fsyncs do nothing. */
     private record ScratchFile(String name, UnsafeBuffer buffer) implements StorageFile
     {
         @Override

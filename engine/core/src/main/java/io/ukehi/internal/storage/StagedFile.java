@@ -15,16 +15,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The file of the active segment. Its content is built in {@link StagingMemory} and written with system calls.
  * <p>
- * A new file that will be forced while it is written is allocated by writes of one page each. The page cache tracks
- * changes in units as large as the write that created them, and a force writes whole units. A file that is not forced
+ * A new file that will be fsynced while it is written is allocated by writes of one page each. The page cache tracks
+ * changes in units as large as the write that created them, and an fsync writes whole units. A file that is not fsynced
  * before it is closed is allocated in large units.
  * <p>
- * A recycled file is allocated already. If it is forced, nothing is written twice: old bytes stay until new ones
+ * A recycled file is allocated already. If it is fsynced, nothing is written twice: old bytes stay until new ones
  * overwrite them. When a write reaches a page for the first time and does not fill it, the rest of the page is written
  * as zeros, so that the kernel need not read the page first.
  * <p>
- * If nothing is forced, the marks, which change with each batch, are stored into a shared mapping of the first page.
- * That needs no system call. With forces it would cause a page fault after each force.
+ * If nothing is fsynced, the marks, which change with each batch, are stored into a shared mapping of the first page.
+ * That needs no system call. With fsyncs it would cause a page fault after each fsync.
  */
 final class StagedFile extends ChannelFile
 {
@@ -32,7 +32,7 @@ final class StagedFile extends ChannelFile
     private final StagingMemory memory;
     /** For writing, which moves position and limit. */
     private final ByteBuffer view;
-    /** The first page in the page cache; null if the file is forced while it is written. */
+    /** The first page in the page cache; null if the file is fsynced while it is written. */
     private final UnsafeBuffer firstPage;
     /** Number of zeros for one write; 0 if the file is not cleared. */
     private final int writeLength;

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The files of one data directory. In production they are real files. In the simulator they are on a disk that loses,
- * tears and damages data which was not forced.
+ * tears and damages data which was not fsynced.
  * <p>
  * What survives a power cut: the bytes of a file that were written ({@link StorageFile#write}) before a {@link
  * StorageFile#fsync} that returned, if the file's name was made durable by {@link #fsyncDirectory()}. All other bytes
@@ -38,7 +38,7 @@ public interface Storage extends AutoCloseable
          */
         STAGED,
 
-        /** As {@link #STAGED}, but the file is not forced before it is full. Allocation makes nothing durable. */
+        /** As {@link #STAGED}, but the file is not fsynced before it is full. Allocation makes nothing durable. */
         STAGED_UNSYNCED,
 
         /** No stores are allowed. */
@@ -77,7 +77,7 @@ public interface Storage extends AutoCloseable
 
     /**
      * Deletes a file. If it is longer than {@code maxBytes}, removes only that many bytes from its end, durably. Some
-     * file systems tell the disk which blocks are free, and every force waits meanwhile: for a tenth of a second after
+     * file systems tell the disk which blocks are free, and every fsync waits meanwhile: for a tenth of a second after
      * a deletion of a few hundred MiB.
      *
      * @param name     of a file that no process has mapped. An access to the removed part would kill the process.
@@ -96,9 +96,9 @@ public interface Storage extends AutoCloseable
      * The file itself keeps its old bytes until they are overwritten. With {@link Mapping#STAGED_UNSYNCED} allocation
      * overwrites them with zeros.
      * <p>
-     * What survives a power cut: the file, under the old name or the new one. Its first {@link
-     * StorageFile#PAGE_LENGTH} bytes are durably zeros before it gets the new name. After them there may be any mixture
-     * of old and new bytes until the new ones are durable. Nothing else of the file is forced.
+     * What survives a power cut: the file, under the old name or the new one. Its first {@link StorageFile#PAGE_LENGTH}
+     * bytes are durably zeros before it gets the new name. After them there may be any mixture of old and new bytes
+     * until the new ones are durable. Nothing else of the file is fsynced.
      *
      * @param from    name of the file, which no reader uses any more.
      * @param to      its new name, which no file has; durable after {@link #fsyncDirectory()}.

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
  */
 public final class StorageAccess
 {
-    /** Takes a {@code NodeContext}, and what wraps each directory of that node. */
+    /** Takes a {@code NodeContext}, and a function that wraps each directory of that node. */
     public static volatile BiConsumer<Object, UnaryOperator<Storage>> wrapper;
 
     private StorageAccess()

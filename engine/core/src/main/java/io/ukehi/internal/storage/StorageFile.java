@@ -127,12 +127,12 @@ public interface StorageFile extends AutoCloseable
     /**
      * Makes all earlier writes durable.
      *
-     * @throws StorageException if the force fails. The operating system may have dropped the pages, so a second call
+     * @throws StorageException if the fsync fails. The operating system may have dropped the pages, so a second call
      *                          that succeeds proves nothing.
      */
     void fsync();
 
-    /** Unmaps and closes; idempotent. Does not force. */
+    /** Unmaps and closes; idempotent. Does not fsync. */
     @Override
     void close();
 }

@@ -12,7 +12,7 @@ public final class LatencyHistogram
     /** A count for each bucket, one for all that is longer, and the sum of the durations. */
     private final AtomicLongArray values = new AtomicLongArray(BOUNDS_NS.length + 2);
 
-    /** Records a duration that so many events had. */
+    /** Records a duration that this many events had. */
     public void record(final long durationNs, final long eventCount)
     {
         int bucket = 0;

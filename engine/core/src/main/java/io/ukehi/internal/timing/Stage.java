@@ -39,7 +39,7 @@ public enum Stage
 
     /**
      * Number of marked entries that are remembered. If every seventh is marked, they cover 28,672 entries, far more
-     * than a client has under way.
+     * than a client has in flight.
      */
     private static final int CAPACITY = 4096;
 

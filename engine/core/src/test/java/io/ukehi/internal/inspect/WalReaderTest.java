@@ -87,7 +87,7 @@ class WalReaderTest
         final String[] names = disk.list();
         final long operations = disk.operations();
         final WalReport report = WalReader.inspect(disk);
-        assertTrue(report.isSound(), report::toString);
+        assertTrue(report.isValid(), report::toString);
         assertFalse(report.hasOlder());
         assertEquals(1, report.firstIndex());
         assertEquals(harness.history.lastIndex(), report.lastIndex());
@@ -161,7 +161,7 @@ class WalReaderTest
                 final int bit = offset * 5 % 8;
                 disk.flipBit(segment.file(), offset, bit);
                 final WalReport report = WalReader.inspect(disk);
-                assertFalse(report.isSound(), segment.file() + " " + offset + "." + bit);
+                assertFalse(report.isValid(), segment.file() + " " + offset + "." + bit);
                 disk.flipBit(segment.file(), offset, bit);
                 if (0 == offset % 97)
                 {
@@ -242,7 +242,7 @@ class WalReaderTest
         final SegmentReport third = WalReader.inspect(disk).segments().get(2);
         disk.flipBit(THIRD, (int)third.used() + 100, 1);
         final WalReport torn = WalReader.inspect(disk);
-        assertTrue(torn.isSound());
+        assertTrue(torn.isValid());
         assertEquals("torn", torn.segments().get(2).state());
         assertEquals(harness.history.lastIndex(), torn.lastIndex());
         disk.flipBit(THIRD, WalReader.inspect(disk).mark().durablePosition() - 1, 1);
@@ -305,7 +305,7 @@ class WalReaderTest
                     entry.payload().capacity());
             }
         }
-        // A frame of the converted log stands, with a header before it, behind the older segments as they are.
+        // A frame of the converted log stands, with a header before it, after the older segments as they are.
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[10]);
         final LogTail before = new LogTail();
         try (WalReader reader = WalReader.open(mixed))
@@ -323,7 +323,7 @@ class WalReaderTest
         mixed.put(SegmentFiles.fileName(3), segment);
         log.abandon();
         final WalReport report = WalReader.inspect(mixed);
-        assertTrue(report.isSound(), report::toString);
+        assertTrue(report.isValid(), report::toString);
         assertEquals(61, report.lastIndex());
         assertEquals(WalFormat.NATIVE, report.segments().getLast().format());
     }

@@ -40,7 +40,7 @@ class AlertPolicyTest
     private final LogCursor cursor = new LogCursor();
     private final LogCursor run = new LogCursor();
 
-    /** A member, closed in order, and a leader with the same entries and some more. */
+    /** A member, closed cleanly, and a leader with the same entries and some more. */
     @BeforeEach
     void fill()
     {
@@ -68,7 +68,7 @@ class AlertPolicyTest
         return next.open();
     }
 
-    /** Sends as a leader does, from behind the log's end, this many bytes at a time; entries that had to be sent. */
+    /** Sends as a leader does, from after the log's end, this many bytes at a time; entries that had to be sent. */
     private long catchUp(final LogHarness member, final int maxBytes)
     {
         long sent = 0;
@@ -135,7 +135,7 @@ class AlertPolicyTest
             assertTrue(last.log.lastIndex() >= found, () -> "what was there is gone");
             leader.history.checkPrefix(last.log);
         }
-        assertTrue(failures > 20, "forces fail in the middle of it");
+        assertTrue(failures > 20, "fsyncs fail in the middle of it");
     }
 
     @Test
@@ -152,7 +152,7 @@ class AlertPolicyTest
                 found.flipBit(name, at, at & 7);
                 final LogHarness member = open(found);
                 final RecoveryReport report = member.log.recovery();
-                // Behind the very last entry there is nothing to be left in place.
+                // After the very last entry there is nothing to be left in place.
                 final boolean isLast = null != report.fault() && report.fault().index() == held;
                 assertEquals(isLast, !report.setAside().isEmpty());
                 assertTrue(null == report.fault() || report.doubtfulTo() >= held);
@@ -206,7 +206,7 @@ class AlertPolicyTest
         return at;
     }
 
-    /** What is left behind the damage was never committed: the leader's entries are others. */
+    /** What is left after the damage was never committed: the leader's entries are others. */
     @Test
     void shouldSetAsideWhatFollowsWhenTheLeadersEntriesAreOthers()
     {
@@ -247,7 +247,7 @@ class AlertPolicyTest
     }
 
     @Test
-    void shouldSetAsideWhatFollowsWhenTheLogIsCutOrLedBeforeItIsRepaired()
+    void shouldSetAsideWhatFollowsWhenTheLogIsTruncatedOrLedBeforeItIsRepaired()
     {
         for (int i = 0; i < 2; i++)
         {
@@ -255,7 +255,7 @@ class AlertPolicyTest
             found.flipBit(SECOND, 5_500, 1);
             final LogHarness member = open(found);
             member.history = harness.history.copy();
-            member.history.cutTo(member.log);
+            member.history.truncateTo(member.log);
             if (0 == i)
             {
                 member.truncateFrom(member.log.lastIndex() - 3);

@@ -42,7 +42,7 @@ class ClusterFileTest
     }
 
     @Test
-    void shouldKeepTheLatestLivesAndMembers()
+    void shouldKeepTheLatestRunIdsAndMembers()
     {
         final ClusterFile file = ClusterFile.open(disk);
         for (int i = 1; i <= 40; i++)
@@ -59,13 +59,13 @@ class ClusterFileTest
         assertEquals(240, file.runIdOf(40));
 
         file.beginRun(45, 999);
-        assertEquals(0, file.ownRunId(44), "lives that this directory has not had");
+        assertEquals(0, file.ownRunId(44), "runs that this directory has not had");
         assertEquals(140, file.ownRunId(40));
         assertEquals(999, file.ownRunId(45));
     }
 
     @Test
-    void shouldRememberNothingWhenNoCopyIsSound()
+    void shouldRememberNothingWhenNoCopyIsValid()
     {
         final ClusterFile file = ClusterFile.open(disk);
         file.identity(7);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of damage, and of what a machine lost that its log had never forced. */
+/** What becomes of damage, and of what a machine lost that its log had never fsynced. */
 class CorruptionPolicyTest
 {
     private static final String FIRST = SegmentFiles.fileName(0);
@@ -81,7 +81,7 @@ class CorruptionPolicyTest
         return next.open();
     }
 
-    /** Cuts to what is good, and checks that nothing was forgotten; the index of the last entry kept. */
+    /** Truncates to what is good, and checks that nothing was forgotten; the index of the last entry kept. */
     private long assertTruncated(final SimDisk found)
     {
         final LogHarness next = open(found, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD);
@@ -95,7 +95,7 @@ class CorruptionPolicyTest
             () -> "in doubt to " + report.doubtfulTo() + ", acknowledged " + harness.history.lastIndex());
         assertTrue(List.of(found.list()).containsAll(report.setAside()));
         assertFalse(report.setAside().isEmpty());
-        next.history.cutTo(next.log);
+        next.history.truncateTo(next.log);
         next.append(60);
         next.sync();
         next.log.close();
@@ -143,7 +143,7 @@ class CorruptionPolicyTest
     }
 
     @Test
-    void shouldKnowExactlyWhatWasThereWhenFramesBehindTheDamageAreIntact()
+    void shouldKnowExactlyWhatWasThereWhenFramesAfterTheDamageAreIntact()
     {
         for (final String name : new String[] {FIRST, SECOND, THIRD})
         {
@@ -205,10 +205,12 @@ class CorruptionPolicyTest
         assertEquals(operations, found.operations());
     }
 
-    /** The disk lost a write: the sector holds, intact, the entry that was cut to make room for the committed one. */
+    /**
+     * The disk lost a write: the sector holds, intact, the entry that was truncated to make room for the committed one.
+     */
     @ParameterizedTest
     @EnumSource(value = CorruptionPolicy.class, names = "REFUSE_START", mode = EnumSource.Mode.EXCLUDE)
-    void shouldKnowNothingAsCommittedWhenAnOldSectorBringsBackWhatWasCut(final CorruptionPolicy policy)
+    void shouldKnowNothingAsCommittedWhenAnOldSectorBringsBackWhatWasTruncated(final CorruptionPolicy policy)
     {
         final LogHarness log = new LogHarness(new SimDisk(), Durability.BATCH);
         log.open();
@@ -233,7 +235,7 @@ class CorruptionPolicyTest
         for (int start = 0; start < 2; start++)
         {
             next.open();
-            assertEquals(1, next.log.termAt(2), "what was cut is back");
+            assertEquals(1, next.log.termAt(2), "what was truncated is back");
             assertEquals(2, next.log.lastIndex());
             assertEquals(0, next.log.recovery().commitIndex());
             assertTrue(next.log.recovery().doubtfulTo() >= 22);
@@ -241,10 +243,10 @@ class CorruptionPolicyTest
         }
     }
 
-    /** Power goes at each operation of a recovery that cuts; the next one finds no more than it, and the doubt. */
+    /** Power goes at each operation of a recovery that truncates; the next one finds no more than it, and the doubt. */
     @ParameterizedTest
     @ValueSource(ints = {100, SegmentHeader.LENGTH + 500})
-    void shouldForgetNothingWhenPowerGoesWhileItCuts(final int damagedAt)
+    void shouldForgetNothingWhenPowerGoesWhileItTruncates(final int damagedAt)
     {
         for (long operation = 0; true; operation++)
         {
@@ -350,7 +352,7 @@ class CorruptionPolicyTest
         log.check();
     }
 
-    /** The level of the life that died counts, not that of the one that follows. */
+    /** The level of the run that died counts, not that of the one that follows. */
     @Test
     void shouldGoByTheLevelThatTheLogWasWrittenWith()
     {
@@ -359,7 +361,7 @@ class CorruptionPolicyTest
         next.segmentLength = 8 * 1024;
         next.bootId = LogHarness.BOOT_ID + 1;
         next.open();
-        assertEquals(0, next.log.recovery().doubtfulTo(), "everything was forced");
+        assertEquals(0, next.log.recovery().doubtfulTo(), "everything was fsynced");
         next.log.abandon();
         final LogHarness last = new LogHarness(found.afterPowerCut(new SplittableRandom(1)), Durability.BATCH);
         last.segmentLength = 8 * 1024;
@@ -370,7 +372,7 @@ class CorruptionPolicyTest
     }
 
     @Test
-    void shouldLeaveNothingBehindWhenThereIsNoRoomToSetAside()
+    void shouldLeaveNothingAfterWhenThereIsNoRoomToSetAside()
     {
         final SimDisk found = damaged(copy -> copy.flipBit(SECOND, 5_000, 1));
         // The prepared segment goes, the doubt comes: half a segment of room is left.

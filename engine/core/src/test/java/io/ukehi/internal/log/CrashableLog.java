@@ -19,7 +19,7 @@ final class CrashableLog
 
     final SimDisk disk;
     final LogHarness harness;
-    /** All that may be found. While a cut is under way: what was there before it. */
+    /** All that may be found. While a truncation is in progress: what was there before it. */
     LogHistory most;
     /** How much of it must be found. */
     long durable;
@@ -53,7 +53,7 @@ final class CrashableLog
         if (last < most.lastIndex())
         {
             most = most.copy();
-            most.cutTo(harness.log);
+            most.truncateTo(harness.log);
             harness.history = most;
         }
         durable = last;
@@ -124,12 +124,12 @@ final class CrashableLog
 
     void truncateFrom(final long index)
     {
-        final LogHistory cut = most.copy();
-        cut.truncateFrom(index);
+        final LogHistory truncated = most.copy();
+        truncated.truncateFrom(index);
         durable = Math.min(durable, index - 1);
         harness.log.truncateFrom(index);
-        most = cut;
-        harness.history = cut;
+        most = truncated;
+        harness.history = truncated;
         assertEquals(index - 1, harness.log.durableIndex());
         durable = index - 1;
     }

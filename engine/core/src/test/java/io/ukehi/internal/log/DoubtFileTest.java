@@ -80,7 +80,7 @@ class DoubtFileTest
         assertHolds(7, 2, DoubtFile.Reason.UNFORCED_TAIL, disk.afterPowerCut(new SplittableRandom(2)));
     }
 
-    /** Raised, raised again, cleared, raised: what was told is there, or what was under way when power went. */
+    /** Raised, raised again, cleared, raised: what was told is there, or what was in progress when power went. */
     @Test
     void shouldHoldWhatItSaidOrWhatItWasAboutToSayWhenPowerGoesAtAnyOperation()
     {
@@ -132,14 +132,14 @@ class DoubtFileTest
             final SimDisk disk = new SimDisk();
             disk.put(NAME, good);
             disk.flipBit(NAME, bit / 8, bit % 8);
-            assertTrue(!WalReader.inspect(disk).isSound(), "a tool sees it");
+            assertTrue(!WalReader.inspect(disk).isValid(), "a tool sees it");
             assertEquals(40, WalReader.inspect(disk).doubt().doubtfulTo());
             assertHolds(40, 3, DoubtFile.Reason.DAMAGE, disk);
         }
     }
 
     @Test
-    void shouldAssumeTheWorstWhenNoCopyIsSound()
+    void shouldAssumeTheWorstWhenNoCopyIsValid()
     {
         final SimDisk disk = raised();
         try (HardStateFile hardState = HardStateFile.open(disk))

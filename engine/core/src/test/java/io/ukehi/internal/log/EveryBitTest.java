@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every single bit of everything that a node keeps on disk, turned over one at a time: a log of three segments with at
- * least 200 entries, closed in order, with term, vote, identity and a doubt that was cleared. The tool sees each; a
- * node that starts holds all or acts by its policy; and there is never a log with a hole, nor an entry that was not
+ * least 200 entries, closed cleanly, with term, vote, identity and a doubt that was cleared. The tool sees each; a node
+ * that starts holds all or acts by its policy; and there is never a log with a hole, nor an entry that was not
  * appended.
  */
 class EveryBitTest
@@ -35,7 +35,7 @@ class EveryBitTest
     private static final int STRIDE = Integer.getInteger("ukehi.bit.stride", 13);
 
     private final LogHistory history = new LogHistory();
-    /** What came of the starts: refused, kept whole, kept whole with a cut of the unused end. */
+    /** What came of the starts: refused, kept whole, kept whole with a truncation of the unused end. */
     private final long[] counts = new long[3];
     private SimDisk disk;
 
@@ -64,7 +64,7 @@ class EveryBitTest
         log.close();
         assertEquals(3, WalReader.inspect(disk).segments().stream()
             .filter(segment -> WalFormat.UNUSED != segment.format()).count());
-        assertTrue(WalReader.inspect(disk).isSound());
+        assertTrue(WalReader.inspect(disk).isValid());
     }
 
     private static SegmentedLog open(final SimDisk found, final CorruptionPolicy policy)
@@ -92,7 +92,7 @@ class EveryBitTest
             disk.flipBit(name, bit / 8, bit % 8);
         }
         assertArrayEquals(good, disk.contents(name));
-        System.out.printf("%s: %,d bits: %,d refused, %,d kept whole, %,d cut from the unused end%n",
+        System.out.printf("%s: %,d bits: %,d refused, %,d kept whole, %,d truncated at the unused end%n",
             name, good.length * 8 / STRIDE, counts[0], counts[1], counts[2]);
         assertTrue(counts[0] > 8 * 4_000 / STRIDE, "most of it is in use");
     }
@@ -102,7 +102,7 @@ class EveryBitTest
         final WalReport report = WalReader.inspect(disk);
         final boolean isTorn = report.segments().stream().anyMatch(
             segment -> RecoveryCase.TORN_TAIL == segment.ending());
-        assertTrue(!report.isSound() || isTorn, () -> "bit " + bit + " of " + name + " is seen");
+        assertTrue(!report.isValid() || isTorn, () -> "bit " + bit + " of " + name + " is seen");
         assertTrue(report.lastIndex() <= history.lastIndex());
         assertTrue(!report.hasHole() || report.faults().stream().anyMatch(fault -> fault.file().equals(name)));
     }
@@ -147,7 +147,7 @@ class EveryBitTest
             // In place, a header is put together again, and an unused end costs nothing.
             final boolean isWhole = CorruptionPolicy.ALERT_AND_CONTINUE == policy && history.lastIndex() == last;
             assertTrue(isWhole || report.fault().index() == last + 1,
-                () -> "cut at the damage: bit " + bit + " of " + name);
+                () -> "truncated at the damage: bit " + bit + " of " + name);
             assertTrue(report.doubtfulTo() >= history.lastIndex(), () -> "bit " + bit + " of " + name +
                 ": in doubt to " + report.doubtfulTo() + " of " + history.lastIndex());
             assertEquals(TERM, report.doubtTerm());
@@ -161,7 +161,7 @@ class EveryBitTest
         for (int bit = 0; bit < good.length * 8; bit++)
         {
             disk.flipBit(HardStateFile.FILE_NAME, bit / 8, bit % 8);
-            assertTrue(!WalReader.inspect(disk).isSound());
+            assertTrue(!WalReader.inspect(disk).isValid());
             final SimDisk found = disk.afterKill();
             try (HardStateFile file = HardStateFile.open(found))
             {
@@ -179,7 +179,7 @@ class EveryBitTest
         for (int bit = 0; bit < disk.contents(IdentityFile.FILE_NAME).length * 8; bit++)
         {
             disk.flipBit(IdentityFile.FILE_NAME, bit / 8, bit % 8);
-            assertTrue(!WalReader.inspect(disk).isSound());
+            assertTrue(!WalReader.inspect(disk).isValid());
             assertEquals(logId, IdentityFile.claim(disk.afterKill(), 4, 5, 6, 99));
             disk.flipBit(IdentityFile.FILE_NAME, bit / 8, bit % 8);
         }

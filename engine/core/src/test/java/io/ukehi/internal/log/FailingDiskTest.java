@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * System calls of a real process that fail from some moment on, by {@code strace}: it says so and ends, tells nobody of
- * anything durable any more, and what it told before is there. {@code msync} is not in use: a mapping is never forced,
+ * anything durable any more, and what it told before is there. {@code msync} is not in use: a mapping is never fsynced,
  * its file is.
  */
 @Tag("process")
@@ -33,9 +33,9 @@ class FailingDiskTest
 
     @ParameterizedTest
     @CsvSource({
-        "fdatasync, EIO, 30, cannot force",
-        "fdatasync, ENOSPC, 31, cannot force",
-        "fdatasync, EIO, 60, cannot force",
+        "fdatasync, EIO, 30, cannot fsync",
+        "fdatasync, ENOSPC, 31, cannot fsync",
+        "fdatasync, EIO, 60, cannot fsync",
         "pwrite64, EIO, 180, cannot write",
         "pwrite64, EIO, 401, cannot write",
         "pwrite64, ENOSPC, 180, cannot write",

@@ -22,7 +22,7 @@ class FsyncPaceTest
     private long pausedNs;
     private long fsyncs;
 
-    /** @param disk gives the end of a force from its beginning. */
+    /** @param disk gives the end of an fsync from its beginning. */
     private void run(final long seconds, final int length, final LongUnaryOperator disk)
     {
         stalledNs = 0;
@@ -61,7 +61,7 @@ class FsyncPaceTest
         run(3, 4096, disk);
         run(100, 4096, disk);
         assertTrue(stalledNs < S, () -> "stalled for " + stalledNs / MS + " ms of 100 s");
-        assertTrue(fsyncs > 75L * perSecond, () -> fsyncs + " forces in 100 s");
+        assertTrue(fsyncs > 75L * perSecond, () -> fsyncs + " fsyncs in 100 s");
     }
 
     @Test

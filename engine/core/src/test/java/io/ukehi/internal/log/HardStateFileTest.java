@@ -66,7 +66,9 @@ class HardStateFileTest
         assertHolds(7, 3, file);
     }
 
-    /** The story of a node that takes part in elections; the record under way when power goes may be there or not. */
+    /**
+     * The story of a node that takes part in elections; the record being written when power goes may be there or not.
+     */
     @Test
     void shouldNeverGoBackNorInventAVoteWhenPowerGoesAtAnyOperation()
     {
@@ -153,7 +155,7 @@ class HardStateFileTest
         }
     }
 
-    /** The first process dies between the rename and the force of the directory; the second votes, and power goes. */
+    /** The first process dies between the rename and the fsync of the directory; the second votes, and power goes. */
     @Test
     void shouldNotLoseTheFileOfAProcessThatDiedWhileItMadeIt()
     {
@@ -193,7 +195,7 @@ class HardStateFileTest
         }
     }
 
-    /** A torn first copy of the next record must not cost the only sound one when the next is stored. */
+    /** A torn first copy of the next record must not cost the only valid one when the next is stored. */
     @Test
     void shouldHoldTheNewestRecordWhenAStoreFollowsOnADamagedCopy()
     {
@@ -226,7 +228,7 @@ class HardStateFileTest
         final SimDisk disk = stored();
         disk.flipBit(NAME, 17, 0);
         disk.flipBit(NAME, 512 + 400, 7);
-        assertRefused("no sound record", disk);
+        assertRefused("no valid record", disk);
     }
 
     @Test
@@ -234,9 +236,9 @@ class HardStateFileTest
     {
         final SimDisk disk = stored();
         disk.put(NAME, Arrays.copyOf(disk.contents(NAME), 512));
-        assertRefused("no sound record", disk);
+        assertRefused("no valid record", disk);
         disk.put(NAME, new byte[0]);
-        assertRefused("no sound record", disk);
+        assertRefused("no valid record", disk);
     }
 
     @Test
@@ -266,7 +268,7 @@ class HardStateFileTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Operation.class, names = {"WRITE", "FORCE"})
+    @EnumSource(value = Operation.class, names = {"WRITE", "FSYNC"})
     void shouldStoreNothingMoreWhenAStoreFailed(final Operation operation)
     {
         final SimDisk disk = stored();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The steady state allocates nothing: not to append, hand over, force, read, verify or copy frames. */
+/** The steady state allocates nothing: not to append, hand over, fsync, read, verify or copy frames. */
 class LogAllocationTest
 {
     private static final int BATCH = 32;

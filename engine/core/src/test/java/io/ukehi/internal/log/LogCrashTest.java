@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Scripted stories of a log, in which power goes at every single operation of the disk, and again at every operation of
- * the recovery that follows. The disk may have kept any part of the data that was not forced. All entries that were
- * reported durable must be there, none that was not appended, and no mix of entries from before and after a cut.
+ * the recovery that follows. The disk may have kept any part of the data that was not fsynced. All entries that were
+ * reported durable must be there, none that was not appended, and no mix of entries from before and after a truncation.
  */
 class LogCrashTest
 {
-    /** Of what was not forced: nothing, everything, and random ones. */
+    /** Of what was not fsynced: nothing, everything, and random ones. */
     private static final int SUBSETS = Integer.getInteger("ukehi.crash.subsets", 6);
 
     /** What a log goes through. */
@@ -81,7 +81,7 @@ class LogCrashTest
                 log.sync();
             }
         },
-        CUT_IN_THE_NEWEST_SEGMENT
+        TRUNCATION_IN_THE_NEWEST_SEGMENT
         {
             @Override
             void tell(final CrashableLog log)
@@ -102,7 +102,7 @@ class LogCrashTest
                 log.sync();
             }
         },
-        CUT_ACROSS_SEGMENTS
+        TRUNCATION_ACROSS_SEGMENTS
         {
             @Override
             void tell(final CrashableLog log)
@@ -117,7 +117,7 @@ class LogCrashTest
                 fill(log, 5);
             }
         },
-        CUT_AT_FIRST_ENTRIES
+        TRUNCATION_AT_FIRST_ENTRIES
         {
             @Override
             void tell(final CrashableLog log)
@@ -249,7 +249,7 @@ class LogCrashTest
         };
     }
 
-    /** No chance at all: nothing that was not forced is there. */
+    /** No chance at all: nothing that was not fsynced is there. */
     private record Constant(long value) implements RandomGenerator
     {
         @Override
@@ -346,10 +346,12 @@ class LogCrashTest
         }
     }
 
-    /** Marks are numbered across segments: one that an interrupted cut left behind must not outlive a later one. */
+    /**
+     * Marks are numbered across segments: one that an interrupted truncation left behind must not outlive a later one.
+     */
     @ParameterizedTest
     @EnumSource(value = Durability.class, names = {"BATCH", "EVERY"})
-    void shouldOpenWhenACutWasInterruptedAndThenMadeAgainButDeeper(final Durability durability)
+    void shouldOpenWhenATruncationWasInterruptedAndThenMadeAgainButDeeper(final Durability durability)
     {
         for (int operation = 0; operation < 16; operation++)
         {
@@ -394,7 +396,7 @@ class LogCrashTest
         }
     }
 
-    /** Without forces a power cut may cost anything, but what comes back is either refused or true. */
+    /** Without fsyncs a power cut may cost anything, but what comes back is either refused or true. */
     @ParameterizedTest
     @EnumSource(Story.class)
     void shouldNeverInventAnythingWhenPowerGoesAndNothingIsSynced(final Story story)
@@ -478,7 +480,7 @@ class LogCrashTest
             return SimDiskFaults.Fate.DONE;
         });
         log.open();
-        Story.CUT_ACROSS_SEGMENTS.tell(log);
+        Story.TRUNCATION_ACROSS_SEGMENTS.tell(log);
         assertTrue(count[0] > 0);
     }
 }

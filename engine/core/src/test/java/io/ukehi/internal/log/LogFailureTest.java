@@ -50,7 +50,7 @@ class LogFailureTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Operation.class, names = {"WRITE", "FORCE"})
+    @EnumSource(value = Operation.class, names = {"WRITE", "FSYNC"})
     void shouldNeverWriteAgainWhenTheFlusherFailedOnce(final Operation operation)
     {
         open(Durability.BATCH);
@@ -68,7 +68,7 @@ class LogFailureTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Operation.class, names = {"WRITE", "FORCE"})
+    @EnumSource(value = Operation.class, names = {"WRITE", "FSYNC"})
     void shouldNeverWriteAgainWhenTheDutyCycleFailedOnce(final Operation operation)
     {
         open(Durability.EVERY);
@@ -86,17 +86,17 @@ class LogFailureTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldNeverWriteAgainWhenACutFailedOnce(final Durability durability)
+    void shouldNeverWriteAgainWhenATruncationFailedOnce(final Durability durability)
     {
         for (final Operation operation : new Operation[] {Operation.FSYNC, Operation.DELETE, Operation.FSYNC_DIRECTORY})
         {
             final LogFailureTest other = new LogFailureTest();
             other.countWritesAndFailOnce();
-            other.failCut(durability, operation);
+            other.failTruncation(durability, operation);
         }
     }
 
-    private void failCut(final Durability durability, final Operation operation)
+    private void failTruncation(final Durability durability, final Operation operation)
     {
         open(durability);
         harness.append(200);
@@ -111,7 +111,7 @@ class LogFailureTest
     }
 
     @Test
-    void shouldCloseItsFilesWhenACutFailedBetweenTwoSegments()
+    void shouldCloseItsFilesWhenATruncationFailedBetweenTwoSegments()
     {
         open(Durability.BATCH);
         harness.append(200);
@@ -126,7 +126,7 @@ class LogFailureTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Operation.class, names = {"CREATE", "ALLOCATE", "FORCE", "FORCE_DIRECTORY"})
+    @EnumSource(value = Operation.class, names = {"CREATE", "ALLOCATE", "FSYNC", "FSYNC_DIRECTORY"})
     void shouldStopWhenASegmentCannotBePrepared(final Operation operation)
     {
         open(Durability.BATCH);
@@ -218,7 +218,7 @@ class LogFailureTest
     }
 
     @Test
-    void shouldCutAndGoOnInAFullDisk()
+    void shouldTruncateAndGoOnInAFullDisk()
     {
         open(Durability.BATCH);
         harness.append(200);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The flusher in a thread of its own, under load, while its owner cuts and reads what it likes. */
+/** The flusher in a thread of its own, under load, while its owner truncates and reads what it likes. */
 class LogFlusherThreadTest
 {
     private static final int STEPS = 5_000;
@@ -29,7 +29,7 @@ class LogFlusherThreadTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldHoldWhatItShouldWhenCutWhileTheFlusherIsAtWork(final Durability durability) throws Exception
+    void shouldHoldWhatItShouldWhenTruncatedWhileTheFlusherIsAtWork(final Durability durability) throws Exception
     {
         final LogHistory history;
         try (FileStorage storage = FileStorage.open(directory))
@@ -54,7 +54,7 @@ class LogFlusherThreadTest
         }
     }
 
-    /** On a file system that forces at once the flusher is at work all the time, in the very segment that grows. */
+    /** On a file system that fsyncs at once the flusher is at work all the time, in the very segment that grows. */
     @Test
     void shouldSealEveryFrameRightWhenTheFlusherIsNeverIdle() throws Exception
     {

@@ -135,7 +135,7 @@ class LogFramesTest
     }
 
     @Test
-    void shouldRefuseBytesThatAreCutShortOrHaveMoreBehind()
+    void shouldRefuseBytesThatAreCutShortOrHaveMoreAfterThem()
     {
         leader.append(5);
         send(1, 5, 10_000);
@@ -147,7 +147,7 @@ class LogFramesTest
         }
         messageLength = whole + 8;
         message.setMemory(messageOffset + whole, 64, (byte)0);
-        assertFalse(verify(), "zeros behind");
+        assertFalse(verify(), "zeros after");
     }
 
     private boolean isEndOfFrame(final int length)

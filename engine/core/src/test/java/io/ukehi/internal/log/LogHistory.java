@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What a log should hold: a plain list, written along with the log. No two entries that were ever appended are alike,
- * so that an entry of a history that was cut is told from the one which took its place.
+ * so that an entry of a history that was truncated is told from the one which took its place.
  */
 public final class LogHistory
 {
@@ -211,7 +211,7 @@ public final class LogHistory
     }
 
     /** Forgets what the log does not hold: what was not durable is gone. */
-    void cutTo(final SegmentedLog log)
+    void truncateTo(final SegmentedLog log)
     {
         final long last = checkPrefix(log);
         entries.subList((int)last, entries.size()).clear();

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random lives of a log beside a plain list, with processes killed and power lost at any moment, in recovery too.
- * A failure names its seed: {@code -Dukehi.log.seed=N} runs that one alone, {@code -Dukehi.log.seeds=N} more of them.
+ * Random histories of a log beside a plain list, with processes killed and power lost at any moment, in recovery too. A
+ * failure names its seed: {@code -Dukehi.log.seed=N} runs that one alone, {@code -Dukehi.log.seeds=N} more of them.
  */
 class LogModelTest
 {
@@ -28,7 +28,7 @@ class LogModelTest
         {
             try
             {
-                new Life(durability, seed).run();
+                new Scenario(durability, seed).run();
             }
             catch (final AssertionError | RuntimeException ex)
             {
@@ -38,14 +38,14 @@ class LogModelTest
     }
 
     /** One log from its first start on. */
-    private static final class Life
+    private static final class Scenario
     {
         private final Durability durability;
         private final SplittableRandom random;
         private CrashableLog log;
         private boolean isDoomed;
 
-        Life(final Durability durability, final long seed)
+        Scenario(final Durability durability, final long seed)
         {
             this.durability = durability;
             this.random = new SplittableRandom(seed);
@@ -63,7 +63,7 @@ class LogModelTest
                 catch (final SimDisk.PowerCut | StorageException ex)
                 {
                     assertTrue(log.disk.isOff(), () -> "failed while power was there: " + ex);
-                    // What is lost without forces is lost: a killed process loses nothing, whichever way it is run.
+                    // What is lost without fsyncs is lost: a killed process loses nothing, whichever way it is run.
                     restart(Durability.ASYNC != durability && random.nextBoolean());
                 }
             }

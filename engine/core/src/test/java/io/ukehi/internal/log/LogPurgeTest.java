@@ -86,7 +86,7 @@ class LogPurgeTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldBeginBehindASnapshotWhenReset(final Durability durability)
+    void shouldBeginAfterASnapshotWhenReset(final Durability durability)
     {
         final SimDisk disk = new SimDisk();
         final LogHarness harness = log(disk, durability);

@@ -64,7 +64,7 @@ class LogRecoveryTest extends RecoveryTest
     }
 
     @Test
-    void shouldCutTheTailWhenTheLastFrameEndsAtAnyByte()
+    void shouldTruncateTheTailWhenTheLastFrameEndsAtAnyByte()
     {
         final byte[] whole = disk.contents(THIRD);
         final int last = lastFrame();
@@ -77,7 +77,7 @@ class LogRecoveryTest extends RecoveryTest
                 final int length = at;
                 final SimDisk found = damaged(copy -> copy.put(THIRD, torn));
                 final LogHarness next = open(found);
-                assertEquals(harness.history.lastIndex() - 1, next.log.lastIndex(), () -> "cut at " + length);
+                assertEquals(harness.history.lastIndex() - 1, next.log.lastIndex(), () -> "truncated at " + length);
                 assertTrue(next.log.recovery().tornBytes() <= length - last);
                 next.log.abandon();
                 assertArrayEquals(new byte[end - last], Arrays.copyOfRange(found.contents(THIRD), last, end));
@@ -87,7 +87,7 @@ class LogRecoveryTest extends RecoveryTest
     }
 
     @Test
-    void shouldCutTheTailWhenAnyByteOfTheLastBatchIsWrong()
+    void shouldTruncateTheTailWhenAnyByteOfTheLastBatchIsWrong()
     {
         final int last = lastFrame();
         for (int at = last; at < end; at++)
@@ -101,7 +101,7 @@ class LogRecoveryTest extends RecoveryTest
     }
 
     @Test
-    void shouldCutWhatLiesBehindTheEnd()
+    void shouldTruncateWhatLiesAfterTheEnd()
     {
         for (final int at : new int[] {end, end + 8, end + 700, 8 * 1024 - 1})
         {
@@ -112,7 +112,7 @@ class LogRecoveryTest extends RecoveryTest
     }
 
     @Test
-    void shouldCutFramesBehindTheEndThatAreIntactButDoNotFollow()
+    void shouldTruncateFramesAfterTheEndThatAreIntactButDoNotFollow()
     {
         // Left over from another history: everything fits but the chain.
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[EntryFrame.alignedLength(40)]);
@@ -124,7 +124,7 @@ class LogRecoveryTest extends RecoveryTest
         final SimDisk found = damaged(copy -> copy.overwrite(THIRD, end, frame.byteArray()));
         assertTrue(open(found).log.recovery().tornBytes() > EntryFrame.HEADER_LENGTH - 8);
         assertLost(0, damaged(copy -> copy.overwrite(THIRD, end, frame.byteArray())));
-        // Every frame of the log itself, put behind its end.
+        // Every frame of the log itself, put after its end.
         final byte[] whole = disk.contents(THIRD);
         final byte[] repeated = Arrays.copyOfRange(whole, SegmentHeader.LENGTH, lastFrame());
         final int room = Math.min(repeated.length, whole.length - end);

@@ -99,7 +99,7 @@ class MissingSegmentsTest
             assertEquals(TERM, report.doubtTerm());
             assertEquals(SegmentFiles.fileName(firstLost), report.fault().file());
 
-            next.history.cutTo(next.log);
+            next.history.truncateTo(next.log);
             next.append(200);
             next.sync();
             next.log.abandon();

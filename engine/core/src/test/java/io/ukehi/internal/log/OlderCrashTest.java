@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * As {@link LogCrashTest}, of a log that begins in files of the earlier implementation: it is started, grows, is cut
- * into the middle of an older segment and at the beginning of one, and closed, with power going at every single
- * operation, and again at every operation of the recovery that follows.
+ * As {@link LogCrashTest}, of a log that begins in files of the earlier implementation: it is started, grows, is
+ * truncated into the middle of an older segment and at the beginning of one, and closed, with power going at every
+ * single operation, and again at every operation of the recovery that follows.
  */
 class OlderCrashTest
 {

@@ -88,7 +88,7 @@ class OlderStartTest
         try (WalReader reader = WalReader.open(disk))
         {
             assertEquals(listed, OlderFixtures.read(reader).subList(0, ENTRIES));
-            assertTrue(reader.report().isSound());
+            assertTrue(reader.report().isValid());
             assertEquals(ENTRIES + 150, reader.report().lastIndex());
         }
     }
@@ -137,7 +137,7 @@ class OlderStartTest
 
     @ParameterizedTest
     @MethodSource("fixturesAndLevels")
-    void shouldCutIntoItByReplacingWhatHasToGo(final String name, final Durability level)
+    void shouldTruncateIntoItByReplacingWhatHasToGo(final String name, final Durability level)
     {
         for (long index = 1; index <= ENTRIES; index++)
         {
@@ -251,7 +251,7 @@ class OlderStartTest
         {
             assertArrayEquals(before.get(aside.substring(aside.indexOf("wal-"))), disk.contents(aside), where);
         }
-        harness.history.cutTo(harness.log);
+        harness.history.truncateTo(harness.log);
         harness.append(3);
         harness.sync();
         harness.close();
@@ -262,7 +262,7 @@ class OlderStartTest
     }
 
     @Test
-    void shouldFindDamageBehindAnOlderSegmentWhileItRuns()
+    void shouldFindDamageAfterAnOlderSegmentWhileItRuns()
     {
         final SimDisk disk = OlderFixtures.disk("v2");
         final LogHarness harness = harness(disk, Durability.BATCH);

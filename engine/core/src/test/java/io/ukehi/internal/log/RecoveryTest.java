@@ -71,9 +71,9 @@ abstract class RecoveryTest
         final RecoveryReport report = next.log.recovery();
         assertEquals(next.log.lastIndex(), report.lastIndex());
         assertEquals(1, report.firstIndex());
-        next.history.cutTo(next.log);
+        next.history.truncateTo(next.log);
         next.log.abandon();
-        // What was cut is gone from the file, or it would come back as a part of something else.
+        // What was truncated is gone from the file, or it would come back as a part of something else.
         final LogHarness again = open(found);
         assertEquals(0, again.log.recovery().tornBytes());
         next.history.checkEqual(again.log);

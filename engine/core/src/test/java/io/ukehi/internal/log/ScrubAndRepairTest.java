@@ -279,7 +279,7 @@ class ScrubAndRepairTest
     }
 
     @Test
-    void shouldTakeNothingForDamageWhenTheLogIsCutWhileItIsRead()
+    void shouldTakeNothingForDamageWhenTheLogIsTruncatedWhileItIsRead()
     {
         harness.nowNs += 20_000_000;
         harness.log.flush();

@@ -39,7 +39,7 @@ class SegmentRecoveryTest extends RecoveryTest
             final byte[] first = copy.contents(FIRST);
             copy.put(FIRST, copy.contents(SECOND));
             copy.put(SECOND, first);
-        }), FIRST, "it says of itself that it is segment 1");
+        }), FIRST, "its header says that it is segment 1");
     }
 
     @Test

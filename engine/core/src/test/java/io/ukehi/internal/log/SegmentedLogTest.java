@@ -165,7 +165,7 @@ class SegmentedLogTest
     }
 
     @Test
-    void shouldGoOnReadingWhereItStoppedWhenEntriesWereAppendedOrCutMeanwhile()
+    void shouldGoOnReadingWhereItStoppedWhenEntriesWereAppendedOrTruncatedMeanwhile()
     {
         open(Durability.BATCH);
         harness.append(10);
@@ -296,7 +296,7 @@ class SegmentedLogTest
         reopen();
         assertFalse(harness.log.recovery().isClosedClean());
         assertTrue(all.checkPrefix(harness.log) >= 150);
-        harness.history.cutTo(harness.log);
+        harness.history.truncateTo(harness.log);
         harness.append(30);
         harness.sync();
         harness.log.abandon();
@@ -319,45 +319,45 @@ class SegmentedLogTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldForgetTheRestWhenCutWithinTheNewestSegment(final Durability durability)
+    void shouldForgetTheRestWhenTruncatedWithinTheNewestSegment(final Durability durability)
     {
         open(durability);
         harness.append(150);
-        cutAndGoOn(149);
-        cutAndGoOn(harness.log.lastIndex());
-        cutAndGoOn(harness.log.lastIndex() - 4);
+        truncateAndGoOn(149);
+        truncateAndGoOn(harness.log.lastIndex());
+        truncateAndGoOn(harness.log.lastIndex() - 4);
     }
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldForgetTheRestWhenCutAcrossSegments(final Durability durability)
+    void shouldForgetTheRestWhenTruncatedAcrossSegments(final Durability durability)
     {
         open(durability);
         harness.append(400);
         harness.sync();
         harness.log.flush();
         harness.pump();
-        cutAndGoOn(harness.firstOfSegment(2) + 3);
+        truncateAndGoOn(harness.firstOfSegment(2) + 3);
         harness.append(300);
-        cutAndGoOn(17);
+        truncateAndGoOn(17);
     }
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldForgetTheRestWhenCutAtASegmentsFirstEntry(final Durability durability)
+    void shouldForgetTheRestWhenTruncatedAtASegmentsFirstEntry(final Durability durability)
     {
         open(durability);
         harness.append(300);
-        cutAndGoOn(harness.firstOfSegment(3));
+        truncateAndGoOn(harness.firstOfSegment(3));
         harness.append(200);
         harness.sync();
-        cutAndGoOn(harness.firstOfSegment(1));
-        cutAndGoOn(1);
+        truncateAndGoOn(harness.firstOfSegment(1));
+        truncateAndGoOn(1);
     }
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldForgetTheRestWhenCutTwiceInARow(final Durability durability)
+    void shouldForgetTheRestWhenTruncatedTwiceInARow(final Durability durability)
     {
         open(durability);
         harness.append(300);
@@ -365,19 +365,19 @@ class SegmentedLogTest
         harness.check();
         harness.truncateFrom(harness.firstOfSegment(2));
         harness.truncateFrom(harness.firstOfSegment(2) - 1);
-        cutAndGoOn(20);
+        truncateAndGoOn(20);
     }
 
-    /** After each cut, the log must accept new entries and be undamaged when it is opened again. */
-    private void cutAndGoOn(final long index)
+    /** After each truncation, the log must accept new entries and be undamaged when it is opened again. */
+    private void truncateAndGoOn(final long index)
     {
         harness.truncateFrom(index);
         assertEquals(index - 1, harness.log.durableIndex());
         harness.check();
-        final LogHistory cut = harness.history.copy();
+        final LogHistory truncated = harness.history.copy();
         harness.log.abandon();
         reopen();
-        cut.checkEqual(harness.log);
+        truncated.checkEqual(harness.log);
         harness.append(40);
         harness.check();
         harness.sync();
@@ -387,7 +387,7 @@ class SegmentedLogTest
     }
 
     @Test
-    void shouldRefuseToCutWhatIsCommitted()
+    void shouldRefuseToTruncateWhatIsCommitted()
     {
         open(Durability.BATCH);
         harness.append(10);

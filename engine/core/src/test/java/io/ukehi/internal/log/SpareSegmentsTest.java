@@ -117,7 +117,7 @@ class SpareSegmentsTest
 
     @ParameterizedTest
     @EnumSource(Durability.class)
-    void shouldHaveNoHeaderOfItsLifeBeforeWhenASegmentIsReady(final Durability durability)
+    void shouldHaveNoHeaderOfItsEarlierUseWhenASegmentIsReady(final Durability durability)
     {
         final LogHarness harness = open(durability);
         fill(harness, 100);

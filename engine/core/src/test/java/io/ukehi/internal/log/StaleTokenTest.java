@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Entries of a deposed leader that are right in everything - index, term, checksum, chain - but for their token, on
- * every way into a log: from the node's own leader, in a message behind the last entry, within a message, and behind
- * the end of what is found on the disk. Each beside a token that is not stale, which passes.
+ * every way into a log: from the node's own leader, in a message after the last entry, within a message, and after the
+ * end of what is found on the disk. Each beside a token that is not stale, which passes.
  */
 class StaleTokenTest
 {
@@ -64,7 +64,7 @@ class StaleTokenTest
         assertFalse(node.log.verify(received, frames, 0, 2 * FRAME_LENGTH), "within a message");
         assertTrue(node.log.verify(received, frames, FRAME_LENGTH, FRAME_LENGTH), "intact by itself");
         assertTrue(received.next());
-        assertEquals(Refusal.NOT_CONTIGUOUS.code, node.log.appendFrames(received), "behind the last entry");
+        assertEquals(Refusal.NOT_CONTIGUOUS.code, node.log.appendFrames(received), "after the last entry");
         assertEquals(1, node.log.lastIndex());
         assertEquals(1, reopenWithSecondOnDisk(), "found on the disk");
     }

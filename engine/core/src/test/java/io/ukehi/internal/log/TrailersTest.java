@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A mark behind its batch saves a write, and tells a start as much as a mark in the header. */
+/** A mark after its batch saves a write, and tells a start as much as a mark in the header. */
 class TrailersTest
 {
     private static final int SEGMENT_LENGTH = 64 * 1024;
@@ -114,7 +114,7 @@ class TrailersTest
     }
 
     @Test
-    void shouldWriteNoLongRunsOfZerosBehindLongBatches()
+    void shouldWriteNoLongRunsOfZerosAfterLongBatches()
     {
         assertEquals(0, shareOfSingleWrites(i -> 40));
         assertTrue(EntryFrame.isZero(new UnsafeBuffer(disk.contents(FIRST)), ends.getLast(), 128 * 1024));
@@ -133,7 +133,7 @@ class TrailersTest
         assertEquals(40, recovery.lastIndex());
         assertEquals(39, recovery.commitIndex());
         assertEquals(0, recovery.tornBytes());
-        assertEmptyBehindFrames();
+        assertEmptyAfterFrames();
     }
 
     @Test
@@ -146,10 +146,10 @@ class TrailersTest
         }
         trailerPosition();
         harness.close();
-        assertEmptyBehindFrames();
+        assertEmptyAfterFrames();
     }
 
-    private void assertEmptyBehindFrames()
+    private void assertEmptyAfterFrames()
     {
         final int end = ends.getLast();
         assertTrue(EntryFrame.isZero(new UnsafeBuffer(disk.contents(FIRST)), end, SEGMENT_LENGTH - end));
@@ -204,7 +204,7 @@ class TrailersTest
         Arrays.fill(wiped, (byte)value);
         disk.overwrite(FIRST, ends.get(30), wiped);
 
-        RecoveryTest.assertDamaged(disk, "(entry 31)", "the durable mark behind the last frame is destroyed");
+        RecoveryTest.assertDamaged(disk, "(entry 31)", "the durable mark after the last frame is destroyed");
         final LogHarness next = harness(disk);
         next.policy = CorruptionPolicy.TRUNCATE_TO_LAST_GOOD;
         assertEquals(DoubtFile.UNBOUNDED, next.open().log.recovery().doubtfulTo());

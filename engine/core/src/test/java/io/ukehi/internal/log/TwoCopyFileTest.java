@@ -14,12 +14,12 @@ class TwoCopyFileTest
 {
     private int openCount;
 
-    /** Counts open files, and fails to force them. */
+    /** Counts open files, and fails to fsync them. */
     private <T> T failing(final Class<T> type, final T real)
     {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, call, arguments) ->
         {
-            if ("force".equals(call.getName()))
+            if ("fsync".equals(call.getName()))
             {
                 throw new StorageException("the disk has failed");
             }
@@ -30,11 +30,11 @@ class TwoCopyFileTest
     }
 
     @Test
-    void shouldCloseTheFileWhenAFsyncFails()
+    void shouldCloseTheFileWhenAnFsyncFails()
     {
-        final Storage sound = new ScratchStorage();
-        final Storage storage = failing(Storage.class, sound);
-        TwoCopyFile.create(sound, "one", 1, record -> {});
+        final Storage valid = new ScratchStorage();
+        final Storage storage = failing(Storage.class, valid);
+        TwoCopyFile.create(valid, "one", 1, record -> {});
         assertThrows(StorageException.class, () -> TwoCopyFile.create(storage, "two", 1, record -> {}));
         assertThrows(StorageException.class, () -> TwoCopyFile.openDurably(storage, "one", 1));
         assertEquals(0, openCount);

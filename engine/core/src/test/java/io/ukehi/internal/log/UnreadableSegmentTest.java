@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnreadableSegmentTest
 {
     private static final int SEGMENT_LENGTH = 64 * 1024;
-    private static final int CUT_TO = 8 * 1024;
+    private static final int TRUNCATED_LENGTH = 8 * 1024;
     private static final String SECOND = SegmentFiles.fileName(1);
 
     @TempDir
@@ -40,7 +40,7 @@ class UnreadableSegmentTest
     private long firstOfSecond;
     private long lastIndex;
 
-    /** Three segments, closed in order. */
+    /** Three segments, closed cleanly. */
     @BeforeEach
     void fill()
     {
@@ -66,7 +66,7 @@ class UnreadableSegmentTest
             .scrubBytesPerSecond(1L << 40).corruptionPolicy(policy), System::nanoTime);
     }
 
-    /** What a process says, after it has ended in order. */
+    /** What a process says, after it has shut down cleanly. */
     private List<String> tell(final String story, final String... tracer) throws IOException, InterruptedException
     {
         final List<String> command = new ArrayList<>(List.of(tracer));
@@ -98,13 +98,13 @@ class UnreadableSegmentTest
         }
     }
 
-    /** Another process cuts a file that is open here. */
+    /** Another process truncates a file that is open here. */
     private static void run(final Storage storage, final Path data) throws IOException
     {
         final SegmentedLog log = open(storage, CorruptionPolicy.REFUSE_START);
         try (FileChannel channel = FileChannel.open(data.resolve(SECOND), StandardOpenOption.WRITE))
         {
-            channel.truncate(CUT_TO);
+            channel.truncate(TRUNCATED_LENGTH);
         }
         while (0 == log.damagedIndex())
         {
@@ -123,7 +123,7 @@ class UnreadableSegmentTest
     }
 
     @Test
-    void shouldFindDamageWhenASegmentIsCutUnderneathARunningLog() throws Exception
+    void shouldFindDamageWhenASegmentIsTruncatedUnderneathARunningLog() throws Exception
     {
         final String[] found = tell("run").getFirst().split(" ");
         final long damaged = Long.parseLong(found[1]);

@@ -116,7 +116,7 @@ class EntryFrameTest
         put(8);
         buffer.putByte(OFFSET + EntryFrame.TYPE_OFFSET + 2, (byte)1);
         EntryFrame.seal(crc, buffer, OFFSET);
-        assertFalse(EntryFrame.isIntact(crc, buffer, OFFSET, 56), "the bytes behind the type");
+        assertFalse(EntryFrame.isIntact(crc, buffer, OFFSET, 56), "the bytes after the type");
     }
 
     @Test

@@ -29,7 +29,7 @@ class RecoveryTableTest
                 final List<RecoveryTable.Line<T>> lines = table.stream()
                     .filter(line -> line.matches(what, isVouched, isNewest, isSynced)).toList();
                 assertEquals(1, lines.size(), () -> what + ", vouched for: " + isVouched + ", newest: " + isNewest +
-                    ", forced: " + isSynced + " matches " + lines);
+                    ", synced: " + isSynced + " matches " + lines);
                 used.add(lines.getFirst());
             }
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Power fails at every operation of the disk, and again at every operation of the recovery that follows. The disk may
- * have kept any part of the data that was not forced. The newest snapshot that was reported durable must be there
+ * have kept any part of the data that was not fsynced. The newest snapshot that was reported durable must be there
  * undamaged, or a newer one.
  */
 class SnapshotCrashTest

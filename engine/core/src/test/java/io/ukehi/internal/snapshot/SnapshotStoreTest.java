@@ -253,7 +253,7 @@ class SnapshotStoreTest
                 }
             }
         }
-        // Everything but the unused room behind the last payload and behind the manifest.
+        // Everything but the unused room after the last payload and after the manifest.
         final int lastPayload = Snapshots.payload(10, 1, 2).length;
         assertEquals(8 * (512 + SnapshotChunk.HEADER_LENGTH + lastPayload + 96 + 3), noticed);
     }
@@ -308,7 +308,7 @@ class SnapshotStoreTest
         assertEquals(13, output.nextChunk());
     }
 
-    /** Seed 2026112951114 of the simulator: pages whose force failed count as clean, and are not on the disk. */
+    /** Seed 2026112951114 of the simulator: pages whose fsync failed count as clean, and are not on the disk. */
     @Test
     void shouldWriteAnewWhatAFailedFsyncMayHaveLeftInThePageCacheAlone()
     {
@@ -352,7 +352,7 @@ class SnapshotStoreTest
     }
 
     @Test
-    void shouldRefuseChunksThatAreNotTheNextOrNotSound()
+    void shouldRefuseChunksThatAreNotTheNextOrNotValid()
     {
         final Snapshots source = new Snapshots(new SimDisk());
         source.take(10, 4);

@@ -58,7 +58,7 @@ class StagedFileTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNFORCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED"})
     void shouldPutIntoTheFileWhatIsWrittenAndNothingElse(final Storage.Mapping mapping) throws IOException
     {
         final byte[] expected = new byte[LENGTH];
@@ -84,7 +84,7 @@ class StagedFileTest
     }
 
     @ParameterizedTest
-    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNFORCED"})
+    @EnumSource(value = Storage.Mapping.class, names = {"STAGED", "STAGED_UNSYNCED"})
     void shouldBeginWithZerosInMemoryThatHeldAnotherFile(final Storage.Mapping mapping) throws IOException
     {
         final StorageFile first = storage.create("a", LENGTH, mapping);
@@ -148,7 +148,7 @@ class StagedFileTest
         Arrays.fill(expected, PAGE, LENGTH, (byte)7);
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED, file -> {}));
 
-        // Zeros behind what is written, up to the end of its page; and never over what was written before.
+        // Zeros after what is written, up to the end of its page; and never over what was written before.
         Arrays.fill(expected, PAGE, 2 * PAGE + 11, (byte)1);
         Arrays.fill(expected, 2 * PAGE + 11, 3 * PAGE, (byte)0);
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED, file ->
@@ -167,7 +167,7 @@ class StagedFileTest
     }
 
     @Test
-    void shouldHoldZerosBehindWhatIsWrittenWhenTheRestOfARecycledFileIsCleared() throws IOException
+    void shouldHoldZerosAfterWhatIsWrittenWhenTheRestOfARecycledFileIsCleared() throws IOException
     {
         final byte[] expected = new byte[LENGTH];
         assertArrayEquals(expected, recycled(Storage.Mapping.STAGED, StorageFile::clearRest));

@@ -36,7 +36,7 @@ final class ClientFrontendHarness implements AutoCloseable
     final Handler handler = new Handler();
     final Aeron nodeAeron;
     final Aeron clientAeron;
-    final String ingressChannel = "aeron:udp?term-length=1m|endpoint=localhost:" + FreePorts.draw();
+    final String ingressChannel = "aeron:udp?term-length=1m|endpoint=localhost:" + FreePorts.pick();
     ClientFrontend frontend;
     /** Whether the node has no cycles. */
     boolean isStill;
@@ -186,7 +186,7 @@ final class ClientFrontendHarness implements AutoCloseable
 
     static String responseChannel(final boolean isIpc)
     {
-        return isIpc ? "aeron:ipc" : "aeron:udp?endpoint=localhost:" + FreePorts.draw();
+        return isIpc ? "aeron:ipc" : "aeron:udp?endpoint=localhost:" + FreePorts.pick();
     }
 
     /** One duty cycle of the node. */

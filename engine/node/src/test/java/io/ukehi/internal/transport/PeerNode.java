@@ -85,7 +85,7 @@ final class PeerNode implements AutoCloseable
     static List<PeerEndpoint> freeEndpoints(final int count) throws IOException
     {
         final List<PeerEndpoint> endpoints = new ArrayList<>();
-        final int[] ports = FreePorts.draw(count);
+        final int[] ports = FreePorts.pick(count);
         for (int i = 1; i <= count; i++)
         {
             endpoints.add(new PeerEndpoint(i, "127.0.0.1", ports[i - 1]));

@@ -45,7 +45,7 @@ final class AotTraining
     {
         StandardOutput.install();
         final Path directory = Path.of(Arguments.asGiven(args)[0]);
-        final int[] ports = FreePorts.draw(2 * SIZE);
+        final int[] ports = FreePorts.pick(2 * SIZE);
         // Properties have priority over the environment, which may name a real cluster.
         System.setProperty(NodeContext.MEMBER_ID_PROP_NAME, "1");
         System.setProperty(NodeContext.MEMBERS_PROP_NAME, IntStream.rangeClosed(1, SIZE)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ukehi doctor} on this machine, which has faults where a test makes them. */
 class DoctorCommandTest
 {
-    private final int[] ports = FreePorts.draw(4);
+    private final int[] ports = FreePorts.pick(4);
 
     @TempDir
     private Path directory;

@@ -46,7 +46,7 @@ class GroupCommandsTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.draw(2);
+    private final int[] ports = FreePorts.pick(2);
     private final String members = "1=localhost:" + ports[0] + ":" + ports[1];
     private final String endpoints = "1=localhost:" + ports[1];
     private final List<String> errors = new CopyOnWriteArrayList<>();

@@ -54,7 +54,7 @@ class LoadCommandTest
     @TempDir
     private Path directory;
 
-    private final int[] ports = FreePorts.draw(2);
+    private final int[] ports = FreePorts.pick(2);
     private final String endpoint = "1=localhost:" + ports[1];
     private UkehiGroups member;
 

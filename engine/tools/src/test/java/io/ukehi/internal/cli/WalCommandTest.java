@@ -378,7 +378,7 @@ class WalCommandTest
         assertEquals(text, Files.readString(target.resolve("salvage-report.txt")));
         assertArrayEquals(before, Files.readAllBytes(directory.resolve(SECOND)), "the source is left as it is");
         final WalReport report = WalReader.inspect(target);
-        assertTrue(report.isSound(), report::toString);
+        assertTrue(report.isValid(), report::toString);
         assertEquals(0, report.mark().commitIndex(), "how much of what precedes damage is committed is not known");
         assertEquals(new HardStateFile.HardState(true, 2, 9, 2), report.hardState());
         assertNotEquals(55, report.identity().logId(), "what was left out cannot be taken for a part of it");

@@ -173,7 +173,7 @@ final class WalCopy
         // A directory of the earlier implementation has only the log.
         final boolean hadVote = found.hardState().exists() || null != found.identity() ||
             found.segments().stream().anyMatch(segment -> WalFormat.NATIVE == segment.format());
-        if (hadVote && 0 == found.hardState().soundCopies() && 0 == termSeen)
+        if (hadVote && 0 == found.hardState().validCopies() && 0 == termSeen)
         {
             throw new StorageException("term and vote of " + source + " are lost, so that the member might vote " +
                 "twice. Name the highest term that any member has seen, as `ukehi status` prints it: --term-seen TERM");
@@ -182,7 +182,7 @@ final class WalCopy
 
     private Result copy(final WalReader reader, final WalReport found, final Storage storage)
     {
-        final boolean isVoteLost = 0 == found.hardState().soundCopies();
+        final boolean isVoteLost = 0 == found.hardState().validCopies();
         final boolean keepsVote = !isVoteLost && found.hardState().term() >= found.lastTerm();
         final long term = isVoteLost ? firstTerm(found) : Math.max(found.hardState().term(), found.lastTerm());
         final int votedFor = keepsVote ? found.hardState().votedFor() : 0;
@@ -275,7 +275,7 @@ final class WalCopy
     {
         pump(log);
         // As at a start, after damage it is unknown how much of the log is committed.
-        log.onCommit(null == found.mark() || !found.isSound() ? 0 :
+        log.onCommit(null == found.mark() || !found.isValid() ? 0 :
             Math.min(found.mark().commitIndex(), log.lastIndex()));
         log.close();
     }

@@ -80,7 +80,7 @@ final class WalDumpCommand implements Callable<Integer>
             {
                 System.err.println("ukehi: " + fault);
             }
-            return report.isSound() ? 0 : 1;
+            return report.isValid() ? 0 : 1;
         }
     }
 

@@ -45,9 +45,9 @@ final class WalText
             mark.durableIndex(), mark.durablePosition(), mark.file(), mark.commitIndex(), mark.isClean() ? "yes" : "no",
             mark.bootId())));
         final HardStateFile.HardState hard = report.hardState();
-        out.println("term and vote   " + (0 == hard.soundCopies() ? (hard.exists() ? "damaged" : "no file") :
+        out.println("term and vote   " + (0 == hard.validCopies() ? (hard.exists() ? "damaged" : "no file") :
             "term " + hard.term() + ", vote for " + (0 == hard.votedFor() ? "nobody" : hard.votedFor()) + ", " +
-            hard.soundCopies() + " of 2 copies sound"));
+            hard.validCopies() + " of 2 copies sound"));
         final DoubtFile.Doubt doubt = report.doubt();
         out.println("doubt           " + (0 == doubt.doubtfulTo() ? "none" :
             "may have acknowledged entries up to " + (DoubtFile.UNBOUNDED == doubt.doubtfulTo() ? "any" :
@@ -65,7 +65,7 @@ final class WalText
         final IdentityFile.Identity owner = report.identity();
         final DoubtFile.Doubt doubt = report.doubt();
         return new Object[]{
-            "isSound", report.isSound(), "firstIndex", report.firstIndex(), "lastIndex", report.lastIndex(),
+            "isSound", report.isValid(), "firstIndex", report.firstIndex(), "lastIndex", report.lastIndex(),
             "lastTerm", report.lastTerm(), "highestKnownIndex", report.highestKnownIndex(),
             "durableIndex", null == mark ? null : mark.durableIndex(),
             "commitIndex", null == mark ? null : mark.commitIndex(),

@@ -36,8 +36,8 @@ final class WalVerifyCommand implements Callable<Integer>
         output.explain();
         WalText.faults(report, System.out);
         policy.rehearse(directory, report, System.out);
-        output.print((report.isSound() ? "sound: " : "damaged: ") + report.segments().size() +
+        output.print((report.isValid() ? "sound: " : "damaged: ") + report.segments().size() +
             " segments, entries " + WalText.entries(report), WalText.values(report));
-        return report.isSound() ? 0 : 1;
+        return report.isValid() ? 0 : 1;
     }
 }

@@ -61,7 +61,7 @@ public final class TrialCluster implements AutoCloseable
         this.directory = directory;
         this.driverDirectory = driverDirectory;
         this.network = network;
-        ports = null == network ? FreePorts.draw(2 * size) : null;
+        ports = null == network ? FreePorts.pick(2 * size) : null;
         processes = new Process[size + 1];
         setting("ukehi.members", addresses(true)).setting("ukehi.durability", durability);
     }

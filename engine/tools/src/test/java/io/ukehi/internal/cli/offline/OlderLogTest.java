@@ -33,7 +33,7 @@ class OlderLogTest
         {
             assertEquals(OlderFixtures.entries(name), OlderFixtures.read(reader));
             final WalReport report = reader.report();
-            assertTrue(report.isSound());
+            assertTrue(report.isValid());
             assertTrue(report.hasOlder());
             assertEquals(1, report.firstIndex());
             assertEquals(60, report.lastIndex());
@@ -96,7 +96,7 @@ class OlderLogTest
         {
             disk.put(LAST, Arrays.copyOf(whole, length));
             final WalReport report = checkPrefix(disk, listed);
-            assertTrue(report.isSound(), report::toString);
+            assertTrue(report.isValid(), report::toString);
             final SegmentReport last = report.segments().getLast();
             final boolean isWhole = last.used() == length;
             assertEquals(isWhole ? RecoveryCase.CLEAN_END : length < 4 && 0 == last.used() ?
@@ -152,7 +152,7 @@ class OlderLogTest
         final SimDisk disk = OlderFixtures.disk("v1");
         disk.put(LAST, Arrays.copyOf(disk.contents(LAST), 4_096));
         final WalReport report = WalReader.inspect(disk);
-        assertTrue(report.isSound());
+        assertTrue(report.isValid());
         assertEquals(60, report.lastIndex());
         assertEquals(RecoveryCase.OLDER_TORN_TAIL, report.segments().getLast().ending());
     }
