@@ -10,7 +10,7 @@ import io.ukehi.log.Durability;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Members that acknowledge without a force, and machines that lose power. */
+/** Members that acknowledge without an fsync, and machines that lose power. */
 class AsyncPowerLossTest
 {
     private static final int SEEDS = Integer.getInteger("ukehi.async.seeds", 60);
@@ -120,7 +120,7 @@ class AsyncPowerLossTest
         begin(7);
         propose(100);
         cluster.tick();
-        // A leader that lives on has everything, and gives it back to both of the others.
+        // A leader that keeps running has everything, and gives it back to both of the others.
         final RepairCluster.Member one = cluster.leader();
         final RepairCluster.Member two = cluster.member(1 + one.id() % 3);
         one.cutPower(random);

@@ -10,7 +10,7 @@ import io.ukehi.internal.raft.VoteKind;
 import io.ukehi.raft.Role;
 
 /**
- * Checks the messages of a node's rules before they are encoded. A node must send nothing that a crash could make
+ * Checks a node's Raft messages before they are encoded. A node must send nothing that a crash could make
  * untrue.
  */
 final class CheckedSender implements PeerSender

@@ -28,7 +28,10 @@ final class CheckedStore extends WrappedMachine implements Services
     /** A query at which the state machine throws. */
     static final byte[] FAULTY_QUERY = "faulty query".getBytes(UTF_8);
 
-    /** The rules of simulated programs are not those of the store, which has transactions from version 1 on. */
+    /**
+     * The state machine versions of simulated programs are not those of the store, which has transactions from version
+     * 1 on.
+     */
     private record Header(
         long index, long term, long fencingToken, long clusterTimeNs, long sessionId, long correlationId,
         int rulesVersion) implements CommandHeader

@@ -80,7 +80,7 @@ final class ClientNetwork
         return null == stranger ? stations.get(channel) : stranger;
     }
 
-    /** @param channel may have parameters behind its endpoint. */
+    /** @param channel may have parameters after its endpoint. */
     Pipe open(final Station from, final String channel, final int streamId, final int termLength)
     {
         final int end = channel.indexOf('|');

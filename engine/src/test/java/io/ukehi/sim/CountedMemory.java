@@ -7,7 +7,7 @@ import io.ukehi.internal.connection.TermLengths;
 import java.util.List;
 
 /**
- * The memory that a member's clients use in one life. The production classes decide what fits. This class counts what
+ * The memory that a member's clients use in one run. The production classes decide what fits. This class counts what
  * exists, and fails if that exceeds the budget.
  */
 final class CountedMemory

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Damages durable data on the disk of a node that is down, at any place and in any way of a real disk, and knows the
  * damaged nodes. Ukehi promises that every committed entry is safe while fewer than half of the nodes may have lost
  * something, because each majority of the others has an intact copy. Damage stays below that limit. If it exceeds the
- * limit at the end of a run ({@link World}), the cluster must halt.
+ * limit at the end of a simulation ({@link World}), the cluster must halt.
  * <p>
  * If an operator repairs ({@code REFUSE_START}, or a node without peers), only one node is damaged at a time.
  * <p>
@@ -44,7 +44,7 @@ final class DiskDamage
     {
     }
 
-    private static final Before UNFORCED = new Before("", new byte[0]);
+    private static final Before UNSYNCED = new Before("", new byte[0]);
 
     private final World world;
     private final SimSettings settings;
@@ -76,7 +76,7 @@ final class DiskDamage
 
     /**
      * Whether the damage hit a mark of a node that has not started since. The mark then seems to confirm torn entries
-     * behind it. So the node may report damage although it has lost nothing, or only entries that it was removing.
+     * after it. So the node may report damage although it has lost nothing, or only entries that it was removing.
      */
     private boolean isMarkStruck(final SimNode node)
     {
@@ -101,7 +101,7 @@ final class DiskDamage
         return (settings.size - 1) / 2;
     }
 
-    /** Whether a machine may die: where nothing is forced, as long as the others are a majority. */
+    /** Whether a machine may die: where nothing is synced, as long as the others are a majority. */
     boolean mayLosePower(final SimNode node)
     {
         return Durability.ASYNC != settings.durability || doubtful(node) < minority();
@@ -288,7 +288,7 @@ final class DiskDamage
         return 0 == newest ? 0 : (int)buffer.getLong(newest + MARK_POSITION_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Offset of the newest mark, in the header or behind the frames; 0 if there is none. */
+    /** Offset of the newest mark, in the header or after the frames; 0 if there is none. */
     private static int newestMark(final byte[] contents)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(contents);
@@ -309,14 +309,14 @@ final class DiskDamage
         return newest;
     }
 
-    /** Of a mark; 0 if it is not sound. */
+    /** Of a mark; 0 if it is not valid. */
     private static long number(final byte[] contents, final int offset)
     {
-        return contents.length >= SegmentHeader.LENGTH && isSound(contents, offset) ?
+        return contents.length >= SegmentHeader.LENGTH && isValid(contents, offset) ?
             new UnsafeBuffer(contents).getLong(offset, LITTLE_ENDIAN) : 0;
     }
 
-    private static boolean isSound(final byte[] contents, final int offset)
+    private static boolean isValid(final byte[] contents, final int offset)
     {
         final CRC32C crc = new CRC32C();
         crc.update(contents, offset, MARK_CRC_OFFSET);
@@ -341,10 +341,10 @@ final class DiskDamage
             node.disk().storage().overwrite(before.name, 0, before.contents);
         }
         // Power may have gone too, and what it took no operator has.
-        struck[node.id()] = Durability.ASYNC == settings.durability ? UNFORCED : null;
+        struck[node.id()] = Durability.ASYNC == settings.durability ? UNSYNCED : null;
     }
 
-    /** Power has gone; with it went what nobody had forced. */
+    /** Power has gone; with it went what nobody had synced. */
     void onPowerCut(final SimNode node)
     {
         if (Durability.ASYNC == settings.durability)
@@ -352,7 +352,7 @@ final class DiskDamage
             world.hit(FaultKind.UNSYNCED_LOSS);
             if (!isStruck(node))
             {
-                struck[node.id()] = UNFORCED;
+                struck[node.id()] = UNSYNCED;
             }
         }
     }
@@ -408,14 +408,14 @@ final class DiskDamage
         for (final SimNode node : world.nodes())
         {
             final boolean hasLived = null != node.hardState() && node.hardState().term() > 0;
-            final boolean isWhole = UNFORCED == struck[node.id()] && isClosedInOrder(node.disk().storage());
+            final boolean isWhole = UNSYNCED == struck[node.id()] && isClosedCleanly(node.disk().storage());
             count += (isStruck(node) && hasLived && !isWhole) || node.isDoubtful() ? 1 : 0;
         }
         return count;
     }
 
-    /** Whether power has gone when everything was forced, and nothing new had been begun. */
-    private static boolean isClosedInOrder(final SimDisk disk)
+    /** Whether power has gone when everything was synced, and nothing new had been begun. */
+    private static boolean isClosedCleanly(final SimDisk disk)
     {
         long newest = 0;
         boolean isClosed = false;

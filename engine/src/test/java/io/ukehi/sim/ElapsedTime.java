@@ -33,7 +33,7 @@ final class ElapsedTime
     /**
      * A leader has appended an entry.
      *
-     * @param isNew   whether the leader has known no other in its life: then its wall clock may count.
+     * @param isNew   whether the leader has known no other in its run: then its wall clock may count.
      * @param beforeDigest stands for the entry before it.
      * @param stepNs  by which cluster time has moved on since that.
      * @param digest  of the entry.

@@ -226,8 +226,8 @@ final class FaultInjector
         }
     }
 
-    /** A cut is rare and has many steps, so a process that ends at a random time hardly ever ends within one. */
-    void beforeCut(final SimNode node)
+    /** A truncation is rare and has many steps, so a process that ends at a random time hardly ever ends within one. */
+    void beforeTruncation(final SimNode node)
     {
         if (!world.isHealed() && !world.latecomers().isInFlight() && settings.crashWeight > 0 && 0 == random.nextInt(6))
         {

@@ -57,7 +57,7 @@ public enum FaultKind
     POWER_CUT_AT_DISK,
     /** A process dies at an operation on its disk. */
     KILL_AT_DISK,
-    /** A node is closed in order. */
+    /** A node is closed cleanly. */
     STOP,
     /** A node dies again while it recovers. */
     CRASH_IN_RECOVERY,
@@ -89,15 +89,15 @@ public enum FaultKind
     NEWCOMER_ABSENT,
     /** A write fails. */
     FAILED_WRITE,
-    /** A force fails, and the operating system drops the data. */
+    /** An fsync fails, and the operating system drops the data. */
     FAILED_FSYNC,
-    /** A file cannot be created, allocated, renamed or deleted, or a directory cannot be forced. */
+    /** A file cannot be created, allocated, renamed or deleted, or a directory cannot be synced. */
     FAILED_FILE,
     /** There is no room on the disk for a while. */
     DISK_FULL,
     /** A disk is many times as slow as before, for a while. */
     SLOW_DISK,
-    /** The operating system writes some unforced data. */
+    /** The operating system writes some unsynced data. */
     WRITE_BACK,
     /** A bit of a file is flipped. */
     BIT_FLIP,
@@ -113,7 +113,7 @@ public enum FaultKind
     DAMAGED_SNAPSHOT,
     /** One of the two copies of term and vote, or of a mark, is damaged. */
     DAMAGED_COPY,
-    /** A machine loses power although nothing was forced on it. */
+    /** A machine loses power although nothing was synced on it. */
     UNSYNCED_LOSS,
     /** All nodes stop, and the same entry is damaged on as many disks as the cluster must survive. */
     MINORITY_STRUCK,

@@ -9,7 +9,7 @@ import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.raft.Role;
 
-/** Remembers the messages that a node has received in its present life and must obey. */
+/** Remembers the messages that a node has received in its present run and must obey. */
 final class Hearing
 {
     private final SimNode node;
@@ -65,7 +65,7 @@ final class Hearing
         Violation.check(raft.term() >= term, "a higher term in an answer is obeyed", node.id(), term);
     }
 
-    /** Only what is new shows that the leader lives. */
+    /** Only what is new shows that the leader is alive. */
     private void onLeader(
         final int fromId, final long term, final long newAppend, final long newHeartbeat, final long listenedNs)
     {

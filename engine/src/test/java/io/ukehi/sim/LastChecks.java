@@ -10,7 +10,7 @@ final class LastChecks
     private static final int LONG_COMMANDS = 3;
 
     /** A user may rest several times, wait for a timeout, and wait for the sessions of others to expire. */
-    private static final long USERS_PATIENCE_NS = 120_000 * SimSettings.MS;
+    private static final long USERS_TIMEOUT_NS = 120_000 * SimSettings.MS;
 
     private final World world;
     private final SimSettings settings;
@@ -55,15 +55,15 @@ final class LastChecks
         final long entryNs =
             10 * SimSettings.MS + 4 * settings.cycleDelayNs + settings.idleNs / 4 + 2 * settings.farNs;
         final int elections = settings.isChanging ? 120 : 60;
-        final long patienceNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
-            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_PATIENCE_NS;
+        final long timeoutNs = elections * (settings.electionMaxNs + 4 * settings.farNs) +
+            4 * settings.requestTimeoutNs + (1 + world.invariants().committedIndex()) * entryNs + USERS_TIMEOUT_NS;
         await(() -> world.workload().isQuiet() && world.readers().isQuiet() && isConverged(),
-            world.timeNs() + patienceNs, "the cluster comes to rest");
+            world.timeNs() + timeoutNs, "the cluster comes to rest");
         world.users().onRest();
-        await(world.users()::isQuiet, world.timeNs() + patienceNs, "every call ends");
+        await(world.users()::isQuiet, world.timeNs() + timeoutNs, "every call ends");
         if (settings.hasLastingTerms())
         {
-            checkUsers(patienceNs);
+            checkUsers(timeoutNs);
         }
         final boolean isPunctual = settings.isPunctual() && !isTicking();
         if (isPunctual)
@@ -76,11 +76,11 @@ final class LastChecks
             world.longCommands().begin(LONG_COMMANDS, random.nextLong(20 * settings.electionMaxNs));
         }
         // A term may have run out of tokens while the users' last calls ended.
-        await(() -> null != world.leader(), world.timeNs() + patienceNs, "there is a leader for the last reads");
+        await(() -> null != world.leader(), world.timeNs() + timeoutNs, "there is a leader for the last reads");
         world.workload().readLast();
         world.readers().readLast();
         await(() -> world.workload().hasReadLast() && world.readers().hasReadLast() && (!isPunctual || isConverged()),
-            world.timeNs() + patienceNs + 2 * world.longCommands().allNs(), "commands are taken");
+            world.timeNs() + timeoutNs + 2 * world.longCommands().allNs(), "commands are taken");
         if (isPunctual)
         {
             world.longCommands().check();
@@ -92,10 +92,10 @@ final class LastChecks
     }
 
     /** Each user makes its last calls, and gets the rest of its messages. Then the cluster comes to rest again. */
-    private void checkUsers(final long patienceNs)
+    private void checkUsers(final long timeoutNs)
     {
         world.users().finish();
-        final long deadlineNs = world.timeNs() + 2 * patienceNs;
+        final long deadlineNs = world.timeNs() + 2 * timeoutNs;
         await(world.users()::areDone, deadlineNs, "every user gets its replies and messages");
         targetIndex = 0;
         await(this::isConverged, deadlineNs, "the cluster comes to rest after the users have left");

@@ -8,7 +8,7 @@ final class ListenedTime
 {
     private final long heartbeatNs;
     private long listenedNs;
-    private long patientUntilNs;
+    private long graceUntilNs;
     private long cycleNs;
     private boolean isBegun;
 
@@ -17,11 +17,11 @@ final class ListenedTime
         this.heartbeatNs = heartbeatNs;
     }
 
-    /** A life of the node begins. */
+    /** A run of the node begins. */
     void begin(final long nowNs)
     {
         isBegun = false;
-        patientUntilNs = nowNs;
+        graceUntilNs = nowNs;
     }
 
     /** @param isListening whether the node takes part already. */
@@ -37,9 +37,9 @@ final class ListenedTime
         if (lengthNs > heartbeatNs)
         {
             listenedNs += heartbeatNs;
-            patientUntilNs = nowNs + Math.min(lengthNs / 4, 20 * heartbeatNs);
+            graceUntilNs = nowNs + Math.min(lengthNs / 4, 20 * heartbeatNs);
         }
-        else if (nowNs - patientUntilNs >= 0)
+        else if (nowNs - graceUntilNs >= 0)
         {
             listenedNs += lengthNs;
         }

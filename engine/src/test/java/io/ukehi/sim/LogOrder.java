@@ -31,7 +31,7 @@ final class LogOrder
             }
             if (history.index(op) > 0 && history.index(op) < highest)
             {
-                throw new Violation("what is asked after an answer comes behind it in the log: " +
+                throw new Violation("what is asked after an answer comes after it in the log: " +
                     history.describe(op) + ", after an answer from index " + highest);
             }
         }

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 /**
  * A user that follows the log with a {@link LogSubscriber}. It throws, closes the subscriber from its listener, and is
  * started again from its position or from one of another history. It must get each applied command once. If the log no
- * longer reaches back, it goes on behind a snapshot.
+ * longer reaches back, it goes on after a snapshot.
  */
 final class LogReader extends User
 {

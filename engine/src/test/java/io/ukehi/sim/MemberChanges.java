@@ -51,7 +51,7 @@ final class MemberChanges
         {
             return;
         }
-        // Learners first, as everybody should; or at once, as the rules alone allow.
+        // Learners first, as everybody should; or at once, as Raft itself allows.
         final boolean isPrepared = random.nextInt(4) > 0 || target.isMember(NOBODY) || !isMajoritySure(target);
         final Raft raft = leader.raft();
         final boolean isOwnCommitted = leader.log().termAt(raft.commitIndex()) == raft.term();

@@ -34,13 +34,13 @@ final class MixUps
 
     static final int MAX_MEMBERS = 5;
     private static final long STEP_NS = 2 * SimSettings.MS;
-    private static final long PATIENCE_NS = 40 * Machine.ELECTION_MAX_NS;
+    private static final long TIMEOUT_NS = 40 * Machine.ELECTION_MAX_NS;
 
     private record Message(long dueNs, long order, int from, int to, byte[] bytes)
     {
     }
 
-    /** A directory as it was, whose it is, and how many lives it had had. */
+    /** A directory as it was, whose it is, and how many runs it had had. */
     private record Copy(SimDisk disk, int address, long runIds)
     {
     }
@@ -97,7 +97,7 @@ final class MixUps
     }
 
     /**
-     * Lives through what people do, then through a quiet time.
+     * Simulates the operators' mistakes, then a quiet time.
      *
      * @throws Violation if a rule is broken.
      */
@@ -116,7 +116,7 @@ final class MixUps
                 act();
             }
             machines.stream().filter(machine -> !machine.isUp()).forEach(this::start);
-            pass(Machine.BOOTSTRAP_NS + PATIENCE_NS);
+            pass(Machine.BOOTSTRAP_NS + TIMEOUT_NS);
             if (!isStruck && isEqualLists)
             {
                 Violation.check(machines.stream().anyMatch(Machine::isLeader),
@@ -242,7 +242,7 @@ final class MixUps
         minority.stream().filter(machine -> !machine.isUp()).forEach(this::start);
         pass(random.nextLong(3 * Machine.WITNESS_NS));
         members.stream().filter(machine -> !machine.isUp()).forEach(this::start);
-        for (long ns = 0; !isLost && !forgetful.isSure() && ns < PATIENCE_NS; ns += Machine.ELECTION_MIN_NS)
+        for (long ns = 0; !isLost && !forgetful.isSure() && ns < TIMEOUT_NS; ns += Machine.ELECTION_MIN_NS)
         {
             pass(Machine.ELECTION_MIN_NS);
         }
@@ -315,7 +315,7 @@ final class MixUps
     }
 
     /**
-     * Only where all others remember that there was a later life: what nobody remembers, nobody can miss. A member that
+     * Only where all others remember that there was a later run: what nobody remembers, nobody can miss. A member that
      * is alone goes on from its backup.
      */
     private void restore(final Machine machine)
@@ -330,7 +330,7 @@ final class MixUps
                 other.memberId != machine.memberId && other.runNumberOf(machine.memberId) > copy.runIds);
             if (copy.address == machine.address && isRemembered)
             {
-                tell("older copy, of life " + copy.runIds, machine);
+                tell("older copy, of run " + copy.runIds, machine);
                 isStruck = true;
                 machine.disk = copy.disk.afterKill();
                 restored.add(machine);

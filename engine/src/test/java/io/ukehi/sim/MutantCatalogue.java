@@ -15,7 +15,7 @@ final class MutantCatalogue
         commits();
         replica();
         logWriting();
-        logCutting();
+        logTruncation();
         logRecovery();
         messages();
         tokens();
@@ -95,7 +95,7 @@ final class MutantCatalogue
 
     private static void replication()
     {
-        add(14, "a repeated append cuts what follows it", "internal/consensus/Follower",
+        add(14, "a repeated append truncates what follows it", "internal/consensus/Follower",
             "if (termHere == entries.term() || isPurged)", "if (isPurged)");
         add(14, "an append is taken without looking at the entry before it", "internal/consensus/Follower",
             "if (termHere != message.prevTerm && !isKnownSame)",
@@ -191,21 +191,21 @@ final class MutantCatalogue
             "            file.fsync();\n", "");
     }
 
-    private static void logCutting()
+    private static void logTruncation()
     {
-        add(21, "what was durable before a cut counts as durable behind it", "internal/log/LogTruncation",
+        add(21, "what was durable before a truncation counts as durable after it", "internal/log/LogTruncation",
             "        sync.onDurable();\n        chain.onChanged();", "        chain.onChanged();");
-        add(52, "a cut leaves the bytes in the file", "internal/log/LogTruncation",
+        add(52, "a truncation leaves the bytes in the file", "internal/log/LogTruncation",
             "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
             "        segment.cut(index, cutAt);\n");
-        add(52, "a cut is not synced", "internal/log/LogTruncation",
+        add(52, "a truncation is not synced", "internal/log/LogTruncation",
             "        segment.file().write(cutAt, segment.cut(index, cutAt));\n        segment.file().fsync();\n",
             "        segment.file().write(cutAt, segment.cut(index, cutAt));\n");
-        add(52, "a cut begins without lowering the mark", "internal/log/LogTruncation",
+        add(52, "a truncation begins without lowering the mark", "internal/log/LogTruncation",
             "        sync.fsyncMark();\n        removeAfter(keep);", "        removeAfter(keep);");
-        add(52, "a cut leaves later segments behind", "internal/log/LogTruncation",
+        add(52, "a truncation leaves later segments behind", "internal/log/LogTruncation",
             "            storage.delete(file.name());\n", "");
-        add(52, "a cut forgets to forget terms", "internal/log/LogTruncation",
+        add(52, "a truncation forgets to forget terms", "internal/log/LogTruncation",
             "        terms.truncateFrom(index);\n        setTail(segment, index - 1);\n" +
             "        sync.onReopened(segment);",
             "        setTail(segment, index - 1);\n        sync.onReopened(segment);");
@@ -395,8 +395,8 @@ final class MutantCatalogue
             "return log.termAt(commitIndex) == term;");
         add(34, "who the members are is forgotten at a start", "internal/consensus/RaftState",
             "        readConfigurations(Math.max(log.firstIndex(), membership.index() + 1));\n", "");
-        add(34, "a configuration stays in fsync though its entry is cut", "internal/consensus/RaftState",
-            "if (membership.onCut(index))", "if (false)");
+        add(34, "a configuration stays in force though its entry is truncated", "internal/consensus/RaftState",
+            "if (membership.onTruncated(index))", "if (false)");
         add(35, "a joint configuration is left by who began it or by nobody", "internal/consensus/ConfigurationChange",
             "if (!state.isSettled() || appender.isHoldingBack())",
             "if (!state.isSettled() || appender.isHoldingBack() || begunIndex != state.membership.index())");
@@ -440,9 +440,9 @@ final class MutantCatalogue
             "return state.nowNs() - startNs < state.config.bootstrapTimeoutNs;", "return false;");
         add(40, "a new member forgets that there is a cluster", "internal/consensus/Bootstrap",
             "if (0 != state.memory.foundIdentity() || 0 != state.identity())", "if (false)");
-        add(40, "new rules begin before all members know them", "internal/consensus/ClusterLimits",
+        add(40, "a new version begins before all members know it", "internal/consensus/ClusterLimits",
             "Math.min(least, peer.rulesVersion) : 0;", "Math.min(least, peer.rulesVersion) : least;");
-        add(40, "the rules of a snapshot are passed over", "internal/replica/StateLoad",
+        add(40, "the state machine version of a snapshot is passed over", "internal/replica/StateLoad",
             "        applier.appliedLimits().applyRulesVersion(agreed, input.manifest().index());\n", "");
         add(40, "members begin a cluster though their settings differ", "internal/consensus/Bootstrap",
             "isPossible = 0 == nowDifferent.length &&", "isPossible =");

@@ -46,8 +46,8 @@ final class MutantHunt
 
     /** From one first seed to the next. */
     private static final long STRIDE = 100_000;
-    /** Of processor time, which goes on where a rule that is broken ends in a loop, and not while nobody runs. */
-    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(20);
+    /** Measured in CPU time, which passes if a mutant loops for ever, but not while the process is not running. */
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(20);
     private static final OperatingSystemMXBean PROCESS =
         (OperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean();
 
@@ -88,7 +88,7 @@ final class MutantHunt
         final Thread hunter = new Thread(hunt, "hunter");
         hunter.setDaemon(true);
         hunter.start();
-        final long endNs = PROCESS.getProcessCpuTime() + PATIENCE_NS;
+        final long endNs = PROCESS.getProcessCpuTime() + TIMEOUT_NS;
         while (PROCESS.getProcessCpuTime() < endNs)
         {
             try

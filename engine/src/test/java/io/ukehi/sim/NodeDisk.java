@@ -4,7 +4,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jetbrains.lincheck.datastructures.Operation;
 
-/** The disk of a node, over all its lives: what fails on it, and when. */
+/** The disk of a node, over all its runs: what fails on it, and when. */
 final class NodeDisk implements SimDiskFaults
 {
     /** The process is gone: thrown in the middle of an operation. */
@@ -20,13 +20,13 @@ final class NodeDisk implements SimDiskFaults
 
     private final World world;
     private final SimNode node;
-    /** Files of snapshots that the present life has read, with the offset of a wrong byte, or -1. */
+    /** Files of snapshots that the present run has read, with the offset of a wrong byte, or -1. */
     private final Map<byte[], Integer> wrongBytes = new IdentityHashMap<>();
     private SimDisk disk = new SimDisk();
     private FaultKind planned;
     private int countdown;
     private boolean isAtFsync;
-    /** Of the present life: power is gone, or the process is. */
+    /** Whether the present run has lost power, or its process has died. */
     private boolean isPowerCut;
     private boolean isDead;
     private boolean hasFailed;
@@ -51,7 +51,7 @@ final class NodeDisk implements SimDiskFaults
         isAtFsync = false;
     }
 
-    /** Lets power go, or the process die, before a force some way ahead: when most is written and nothing is safe. */
+    /** Lets power go, or the process die, before an fsync some way ahead: when most is written and nothing is safe. */
     void planAtFsync(final FaultKind kind, final int operationsAhead)
     {
         plan(kind, operationsAhead);
@@ -69,7 +69,7 @@ final class NodeDisk implements SimDiskFaults
         return isPowerCut;
     }
 
-    /** Whether an operation of this life has failed. */
+    /** Whether an operation of this run has failed. */
     boolean hasFailed()
     {
         return hasFailed;

@@ -78,7 +78,7 @@ final class NodeEvents
         return acting;
     }
 
-    /** All messages that are under way are lost. */
+    /** All messages that are in flight are lost. */
     void loseMessages()
     {
         lostBefore = world.queue().order();

@@ -29,7 +29,7 @@ final class NodeRules
         this.heardNs = new long[settings.size];
     }
 
-    /** A life of the node begins. */
+    /** A run of the node begins. */
     void begin()
     {
         transferTerm = 0;

@@ -4,7 +4,7 @@ import io.ukehi.internal.raft.DoubtStore;
 import java.util.Arrays;
 
 /**
- * Passes a node's doubt to its rules, and checks it. This class knows, over all lives of the node, which durable
+ * Passes a node's doubt to Raft, and checks it. This class knows, over all runs of the node, which durable
  * entries are really lost. The node must be in doubt about at least these until it has the committed ones again.
  */
 final class ObservedDoubt implements DoubtStore
@@ -26,7 +26,7 @@ final class ObservedDoubt implements DoubtStore
         this.node = node;
     }
 
-    /** A life begins; before the log is told. */
+    /** A run begins; before the log is told. */
     void attach(final DoubtStore found)
     {
         store = found;
@@ -73,7 +73,7 @@ final class ObservedDoubt implements DoubtStore
         return lostTo;
     }
 
-    /** Whether the node is in doubt, or was at the end of its last life. */
+    /** Whether the node is in doubt, or was at the end of its last run. */
     boolean isDoubtful()
     {
         return isDoubtful;

@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 import io.ukehi.internal.raft.HardStateStore;
 
-/** Passes term and vote to a node's rules, and checks that no stored value is lost over all lives of the node. */
+/** Passes term and vote to a node's Raft, and checks that no stored value is lost over all runs of the node. */
 final class ObservedHardState implements HardStateStore
 {
     private final SimNode node;
@@ -17,7 +17,7 @@ final class ObservedHardState implements HardStateStore
         this.node = node;
     }
 
-    /** A life begins: the record is the last one that was stored, or the one at which the life before ended. */
+    /** A run begins: the record is the last one that was stored, or the one at which the run before ended. */
     void attach(final HardStateStore recovered)
     {
         final boolean isLast = recovered.term() == term && recovered.votedFor() == votedFor;

@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Passes a node's log to its rules, and checks it. Over all lives of the node it remembers a digest of each entry,
+ * Passes a node's log to Raft, and checks it. Over all runs of the node it remembers a digest of each entry,
  * which includes all entries before. After a restart it knows what the disk must still have.
  */
 final class ObservedLog implements RaftLog
@@ -30,17 +30,19 @@ final class ObservedLog implements RaftLog
     private long lastIndex;
     private long durableIndex;
     /** From here on entries are being removed; {@link Long#MAX_VALUE} if none are. */
-    private long cutFrom = Long.MAX_VALUE;
+    private long truncatingFrom = Long.MAX_VALUE;
     /**
-     * The log before a cut that did not come to its end. If that was a force that failed, the page cache may have been
-     * cut and the platter not, so that it may be back after a power cut, as long as nothing was made durable in its
-     * place. No harm is in that: nobody was told of the cut.
+     * The log before a truncation that did not complete. If an fsync failed, the page cache may have been truncated and
+     * the platter not. So the entries may be back after a power cut, as long as nothing was made durable in their
+     * place. That does no harm: nobody was told of the truncation.
      */
-    private long[] digestsBeforeCut = NONE;
+    private long[] digestsBeforeTruncation = NONE;
     private long unsureFrom = Long.MAX_VALUE;
     /** The log as an append that did not come to its end would have made it. */
     private long[] attempted = NONE;
-    /** What cuts have removed. An old sector may bring it back; only the damage behind it tells it from a new one. */
+    /**
+     * What truncations have removed. An old sector may bring it back; only the damage after it tells it from a new one.
+     */
     private final LongHashSet removed = new LongHashSet();
     /** Index of the snapshot that is taking the place of the log; 0 if none is. */
     private long replacedBy;
@@ -55,7 +57,7 @@ final class ObservedLog implements RaftLog
         this.node = node;
     }
 
-    /** A life begins: what was recovered is how the last log began, and no less than was durable, or the node knows. */
+    /** A run begins: what was recovered is how the last log began, and no less than was durable, or the node knows. */
     void attach(final RaftLog recovered)
     {
         cursor = recovered.newCursor();
@@ -66,7 +68,7 @@ final class ObservedLog implements RaftLog
         final boolean isReplaced = last > 0 && last == first - 1 && first != firstIndex;
         final boolean isOther = isReplaced &&
             (last >= before.length || before[last] != node.world().invariants().committedDigestAt(last));
-        final int promised = isOther ? 0 : (int)Math.min(durableIndex, cutFrom - 1);
+        final int promised = isOther ? 0 : (int)Math.min(durableIndex, truncatingFrom - 1);
         firstIndex = first;
         log = recovered;
         lastIndex = 0;
@@ -85,17 +87,17 @@ final class ObservedLog implements RaftLog
         }
         // A digest stands for all entries before it too.
         final boolean isPrefix = last < before.length && before[last] == digests[last];
-        final boolean isBack = last < digestsBeforeCut.length && digestsBeforeCut[last] == digests[last];
+        final boolean isBack = last < digestsBeforeTruncation.length && digestsBeforeTruncation[last] == digests[last];
         final boolean isAttempt = last < attempted.length && attempted[last] == digests[last];
         final boolean isOld = null != node.recovery().fault() && removed.contains(digests[last]);
         final boolean isLost = node.doubt().wasLost(last, digests[last]);
         Violation.check(isPrefix || isBack || isReplaced || isAttempt || isOld || isLost,
             "what was in the log is the same after a restart", node.id(), last);
         attempted = NONE;
-        cutFrom = Long.MAX_VALUE;
+        truncatingFrom = Long.MAX_VALUE;
     }
 
-    /** A life ends; what it had made durable is expected back. */
+    /** A run ends; what it had made durable is expected back. */
     void detach()
     {
         if (null == log)
@@ -103,17 +105,17 @@ final class ObservedLog implements RaftLog
             return;
         }
         firstIndex = log.firstIndex();
-        // A log that died while damage was joined to what lies behind it has told nobody how far it reaches now.
+        // A log that died while damage was joined to what lies after it has told nobody how far it reaches now.
         durableIndex = 0 == replacedBy ? Math.min(lastIndex, log.durableIndex()) : replacedBy;
         log = null;
-        if (Long.MAX_VALUE != cutFrom)
+        if (Long.MAX_VALUE != truncatingFrom)
         {
-            digestsBeforeCut = Arrays.copyOf(digests, (int)lastIndex + 1);
-            unsureFrom = cutFrom;
+            digestsBeforeTruncation = Arrays.copyOf(digests, (int)lastIndex + 1);
+            unsureFrom = truncatingFrom;
         }
         else if (durableIndex >= unsureFrom)
         {
-            digestsBeforeCut = NONE;
+            digestsBeforeTruncation = NONE;
             unsureFrom = Long.MAX_VALUE;
         }
     }
@@ -238,7 +240,7 @@ final class ObservedLog implements RaftLog
     @Override
     public long durableIndex()
     {
-        return null == log ? Math.min(durableIndex, cutFrom - 1) : log.durableIndex();
+        return null == log ? Math.min(durableIndex, truncatingFrom - 1) : log.durableIndex();
     }
 
     @Override
@@ -303,7 +305,7 @@ final class ObservedLog implements RaftLog
         }
         if (result > 0)
         {
-            // Entries that damage had cut off may be part of the log again behind the run.
+            // Entries that damage had cut off may be part of the log again after the appended ones.
             collect(lastIndex + 1, log.lastIndex());
             node.ownTime().onReceived();
         }
@@ -336,18 +338,18 @@ final class ObservedLog implements RaftLog
     @Override
     public void truncateFrom(final long index)
     {
-        node.world().invariants().onCut(node, index);
+        node.world().invariants().beforeTruncation(node, index);
         for (int i = (int)index; i <= lastIndex; i++)
         {
             removed.add(digests[i]);
         }
-        cutFrom = index;
-        node.world().faults().beforeCut(node);
+        truncatingFrom = index;
+        node.world().faults().beforeTruncation(node);
         log.truncateFrom(index);
-        cutFrom = Long.MAX_VALUE;
+        truncatingFrom = Long.MAX_VALUE;
         forgetConfigurations(index);
         lastIndex = index - 1;
-        Violation.check(log.lastIndex() == lastIndex, "a cut removes what it says", node.id(), index);
+        Violation.check(log.lastIndex() == lastIndex, "a truncation removes what it says", node.id(), index);
     }
 
     @Override

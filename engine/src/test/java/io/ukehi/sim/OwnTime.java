@@ -2,7 +2,7 @@ package io.ukehi.sim;
 
 /**
  * Whether a node may use its wall clock for the cluster time of the next entry: as long as it has known no other leader
- * in its life, so that nobody may have told it the time.
+ * in its run, so that nobody may have told it the time.
  */
 final class OwnTime
 {
@@ -22,7 +22,7 @@ final class OwnTime
         this.node = node;
     }
 
-    /** A life begins. */
+    /** A run begins. */
     void begin()
     {
         hasKnownLeader = false;

@@ -152,8 +152,8 @@ final class Plots
 
     private int other(final int id)
     {
-        final int drawn = 1 + random.nextInt(settings.size - 1);
-        return drawn < id ? drawn : drawn + 1;
+        final int chosen = 1 + random.nextInt(settings.size - 1);
+        return chosen < id ? chosen : chosen + 1;
     }
 
     /** The one between stands still, or dies and is back at once; then it goes over. */

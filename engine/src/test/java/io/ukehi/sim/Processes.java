@@ -103,7 +103,7 @@ final class Processes
             }));
     }
 
-    /** A node is closed in order, or dies over it. */
+    /** A node is closed cleanly, or dies while it closes. */
     void stop(final SimNode node)
     {
         world.hit(FaultKind.STOP);
@@ -133,7 +133,7 @@ final class Processes
     /**
      * A process stands still.
      *
-     * @param kind PAUSE: between two cycles; STALL: just behind the reading of its clock; HELD_UP and LONG_COMMAND:
+     * @param kind PAUSE: between two cycles; STALL: just after the reading of its clock; HELD_UP and LONG_COMMAND:
      *             between two cycles, and its helpers go on.
      */
     void standStill(final SimNode node, final long lengthNs, final FaultKind kind)

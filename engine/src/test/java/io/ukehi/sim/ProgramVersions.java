@@ -9,7 +9,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * A rolling upgrade that never ends: a node comes back with the program that it had or with the next one, and each
- * program knows one more version of the rules. Every node must apply a command by the same rules, and know them.
+ * program knows one more state machine version. Every node must apply a command with the same version, and know that
+ * version.
  */
 final class ProgramVersions
 {
@@ -18,8 +19,8 @@ final class ProgramVersions
 
     private final Dialect dialect;
     private final int[] programs;
-    /** Version of the rules by which the command at an index was applied. */
-    private final Long2LongHashMap rulesAt = new Long2LongHashMap(-1);
+    /** State machine version with which the command at an index was applied. */
+    private final Long2LongHashMap versionAt = new Long2LongHashMap(-1);
     /** Highest version that an operator has heard of, and that each program knows which is started. */
     private int inForce;
 
@@ -61,8 +62,8 @@ final class ProgramVersions
         @Override
         public void onRulesVersion(final int version)
         {
-            Violation.check(version <= known, "a program knows the rules that it follows", id, version);
-            Violation.check(version > inForceHere, "the version of the rules never falls", id, version);
+            Violation.check(version <= known, "a program knows the version that it uses", id, version);
+            Violation.check(version > inForceHere, "the state machine version never falls", id, version);
             inForceHere = version;
             inForce = Math.max(inForce, version);
             super.onRulesVersion(version);
@@ -77,16 +78,16 @@ final class ProgramVersions
             final Reply reply)
         {
             Violation.check(
-                inForceHere == header.rulesVersion(), "a command names the rules in force", id, header.index());
-            final long before = rulesAt.put(header.index(), inForceHere);
+                inForceHere == header.rulesVersion(), "a command names the version in force", id, header.index());
+            final long before = versionAt.put(header.index(), inForceHere);
             Violation.check(before < 0 || before == inForceHere,
-                "all follow the same rules at the same index", id, header.index());
+                "all use the same version at the same index", id, header.index());
             super.onCommand(header, buffer, offset, length, reply);
         }
     }
 
     /**
-     * A configuration is in a log. If it is the first with these rules, all its members know them. Somebody who joins
+     * A configuration is in a log. If it is the first with this version, all its members know it. Somebody who joins
      * later may not.
      */
     void onConfiguration(final Configuration before, final Configuration configuration)
@@ -96,7 +97,7 @@ final class ProgramVersions
         {
             for (final int id : configuration.members())
             {
-                Violation.check(programs[id] >= version, "rules begin when all members know them", id, version);
+                Violation.check(programs[id] >= version, "a version begins when all members know it", id, version);
             }
         }
     }
@@ -104,7 +105,7 @@ final class ProgramVersions
     /** A node ends, because the operator has added it with a program that is too old. */
     void onTooOld(final int id, final int version)
     {
-        Violation.check(programs[id] < version, "a program ends only if it does not know the rules", id, version);
+        Violation.check(programs[id] < version, "a program ends only if it does not know the version", id, version);
         inForce = Math.max(inForce, version);
     }
 }

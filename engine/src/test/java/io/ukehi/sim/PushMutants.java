@@ -34,7 +34,7 @@ final class PushMutants
             new Mutant("a reader's exception makes it skip a message", 29, "internal/client/PushReceiver",
                 "offset, length);\n        }\n        catch (final Throwable ex)\n        {",
                 "offset, length); } catch (final Throwable ex) { next++;"),
-            new Mutant("a reader's watch begins behind its revision", 29, "internal/statemachine/PushSearch",
+            new Mutant("a reader's watch begins after its revision", 29, "internal/statemachine/PushSearch",
                 "PushMessage.index(page, at) < index", "PushMessage.index(page, at) <= index"),
             new Mutant("a reader's position is refused by a member that is behind", 29, "internal/replica/EndCheck",
                 "ticket > 0 && replica.confirmedTicket() >= ticket", "true"),

@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Programs that embed a node and read there, with all kinds of consistency or by lease alone. Each has one read under
- * way. An answer is checked twice: the index of the answering state against what was committed when the read began,
+ * Programs that embed a node and read there, with all kinds of consistency or by lease alone. Each has one read in
+ * flight. An answer is checked twice: the index of the answering state against what was committed when the read began,
  * and, except for stale reads, the value in the history of all clients.
  */
 final class Readers
@@ -259,7 +259,7 @@ final class Readers
         wake(reader, 1 + (isAnswered ? 0 : settings.heartbeatNs / 4) + random.nextLong(settings.thinkNs + 1));
     }
 
-    /** No more reads; those under way come to their ends. */
+    /** No more reads; those in flight come to their ends. */
     void end()
     {
         isEnding = true;

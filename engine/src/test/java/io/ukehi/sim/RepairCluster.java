@@ -110,7 +110,7 @@ final class RepairCluster
         return null;
     }
 
-    /** A member over all of its lives. */
+    /** A member over all of its runs. */
     final class Member
     {
         private final int id;
@@ -145,7 +145,7 @@ final class RepairCluster
             return bootId;
         }
 
-        /** A life begins; throws what ends it if the node refuses to start. */
+        /** A run begins; throws what ends it if the node refuses to start. */
         void start(final CorruptionPolicy policy, final long newBootId)
         {
             bootId = newBootId;
@@ -179,14 +179,14 @@ final class RepairCluster
             replica = null;
         }
 
-        /** The machine is gone: any part of what was not forced is lost. */
+        /** The machine is gone: any part of what was not synced is lost. */
         void cutPower(final RandomGenerator chance)
         {
             kill();
             disk = disk.afterPowerCut(chance);
         }
 
-        /** Closed in order. */
+        /** Closes the member cleanly. */
         void stop()
         {
             replica.stop();

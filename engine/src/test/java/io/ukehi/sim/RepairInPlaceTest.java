@@ -18,7 +18,7 @@ class RepairInPlaceTest
     private static final int SEGMENT_LENGTH = 12 * 1024;
     private static final int HEADER_LENGTH = 4096;
     private static final int ENTRIES = 300;
-    private static final int PATIENCE = 400;
+    private static final int TIMEOUT = 400;
 
     private final int stride = Integer.getInteger("ukehi.flip.stride", 397);
     private final RepairCluster cluster = new RepairCluster(Durability.EVERY, SEGMENT_LENGTH);
@@ -66,17 +66,17 @@ class RepairInPlaceTest
             for (int sequence = 0; sequence < 2; sequence++)
             {
                 final byte[] intact = victim.disk.contents(segment(sequence));
-                // Behind the header, which is the log's own to mend; before the end, where zeros may be.
+                // After the header, which is the log's own to mend; before the end, where zeros may be.
                 for (int bit = HEADER_LENGTH * 8; bit < (SEGMENT_LENGTH - 64) * 8; bit += stride)
                 {
                     victim.disk.flipBit(segment(sequence), bit >> 3, bit & 7);
                     final String place = "member " + id + ", segment " + sequence + ", bit " + bit;
                     final int at = sequence;
                     assertTrue(cluster.await(() ->
-                        Arrays.equals(intact, victim.disk.contents(segment(at))), PATIENCE), place);
+                        Arrays.equals(intact, victim.disk.contents(segment(at))), TIMEOUT), place);
                     flips++;
                 }
-                assertArrayEquals(intact, victim.disk.platter(segment(sequence)), "it is forced");
+                assertArrayEquals(intact, victim.disk.platter(segment(sequence)), "it is synced");
             }
             assertEquals(0, victim.wal.damagedIndex());
             assertEquals(checksum, victim.logChecksum());
@@ -94,7 +94,7 @@ class RepairInPlaceTest
         leader.disk.flipBit(segment(0), HEADER_LENGTH + 1000, 3);
         leader.disk.flipBit(segment(1), HEADER_LENGTH + 2000, 5);
         behind.start(CorruptionPolicy.REFUSE_START, 1);
-        assertTrue(cluster.await(() -> behind.hasCaughtUpWith(leader), PATIENCE));
+        assertTrue(cluster.await(() -> behind.hasCaughtUpWith(leader), TIMEOUT));
         assertEquals(leader.digest(), behind.digest());
         assertEquals(leader.logChecksum(), behind.logChecksum());
         assertEquals(0, leader.wal.damagedIndex());

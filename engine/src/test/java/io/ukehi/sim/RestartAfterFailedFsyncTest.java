@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * A force fails and the node stops, as it must. The next process finds data in the page cache that never reached the
- * disk, in pages that the system believes to be clean. Another force would not write them. So the node has to write the
+ * An fsync fails and the node stops, as it must. The next process finds data in the page cache that never reached the
+ * disk, in pages that the system believes to be clean. Another fsync would not write them. So the node has to write the
  * data again before it acknowledges any of it.
  */
 class RestartAfterFailedFsyncTest
@@ -99,25 +99,25 @@ class RestartAfterFailedFsyncTest
     }
 
     @Test
-    void shouldStartAfterACutWhoseZerosNeverReachedTheDisk()
+    void shouldStartAfterATruncationWhoseZerosNeverReachedTheDisk()
     {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[256]);
-        for (int cut = 2; cut <= 26; cut++)
+        for (int firstRemoved = 2; firstRemoved <= 26; firstRemoved++)
         {
             for (int length = 150; length <= 256; length += 8)
             {
                 final SimDisk first = new SimDisk();
                 final SegmentedLog log = SegmentedLog.open(first, CONFIG, () -> 0);
                 append(log, payload, 1, 26, 100);
-                // The mark is forced, the zeros are not.
+                // The mark is synced, the zeros are not.
                 final int[] fsyncs = {0};
                 first.faults(SimDiskFaults.failing(SimDiskFaults.Operation.FSYNC, () -> fsyncs[0]++ > 0));
-                final long from = cut;
+                final long from = firstRemoved;
                 assertThrows(StorageException.class, () -> log.truncateFrom(from));
 
                 final SimDisk second = killAfterFailedFsync(first);
                 final SegmentedLog found = SegmentedLog.open(second, CONFIG, () -> 0);
-                assertEquals(cut - 1, found.lastIndex());
+                assertEquals(firstRemoved - 1, found.lastIndex());
                 while (found.flusher().doWork() > 0)
                 {
                     // The next segment is being prepared.
@@ -133,32 +133,33 @@ class RestartAfterFailedFsyncTest
     }
 
     @Test
-    void shouldNotTakeForCommittedWhatCameBackFromBehindACut()
+    void shouldNotTakeForCommittedWhatCameBackAfterATruncation()
     {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[256]);
         int backCount = 0;
         for (int seed = 0; seed < 2000; seed++)
         {
             final SimRandom random = new SimRandom(seed);
-            final int cut = random.between(2, 26);
+            final int firstRemoved = random.between(2, 26);
             final SimDisk first = new SimDisk();
             final SegmentedLog log = SegmentedLog.open(first, CONFIG, () -> 0);
             append(log, payload, 1, 26, 100);
             final int[] fsyncs = {0};
             first.faults(SimDiskFaults.failing(SimDiskFaults.Operation.FSYNC, () -> fsyncs[0]++ > 0));
-            assertThrows(StorageException.class, () -> log.truncateFrom(cut));
+            assertThrows(StorageException.class, () -> log.truncateFrom(firstRemoved));
 
             final SimDisk second = killAfterFailedFsync(first);
             final SegmentedLog found = SegmentedLog.open(second, CONFIG, () -> 0);
             found.append(2, 2, 2L << 32 | 1, 1, payload, 0, 200);
-            found.onCommit(cut);
+            found.onCommit(firstRemoved);
             second.faults((operation, name, number) -> SimDiskFaults.Operation.FSYNC == operation ?
                 SimDiskFaults.Fate.POWER_CUT : SimDiskFaults.Fate.DONE);
             assertThrows(SimDisk.PowerCut.class, found::flush);
             final SegmentedLog last = SegmentedLog.open(second.afterPowerCut(random), CONFIG, () -> 0);
 
-            backCount += last.lastIndex() >= cut && 1 == last.termAt(cut) ? 1 : 0;
-            assertEquals(true, last.recovery().commitIndex() < cut || 2 == last.termAt(cut), "seed " + seed);
+            backCount += last.lastIndex() >= firstRemoved && 1 == last.termAt(firstRemoved) ? 1 : 0;
+            assertEquals(
+                true, last.recovery().commitIndex() < firstRemoved || 2 == last.termAt(firstRemoved), "seed " + seed);
         }
         assertEquals(true, backCount > 0, "nothing came back");
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same seed lives through the same events: every byte of 200 traces, and of some on another JDK, if there is one of
+ * The same seed produces the same events: every byte of 200 traces, and of some on another JDK, if there is one of
  * at least 21 on this machine. {@code ukehi.sim.seed} is the first seed, {@code ukehi.sim.jdk} the home of a JDK that
  * cannot be found by itself.
  */
@@ -28,7 +28,7 @@ class SameTraceTest
     private static final int SEEDS_ELSEWHERE = 20;
     private static final int EVENTS = 5_000;
     private static final int LEAST_VERSION = 21;
-    private static final long PATIENCE_MINUTES = 5;
+    private static final long TIMEOUT_MINUTES = 5;
 
     @TempDir
     Path directory;
@@ -74,7 +74,7 @@ class SameTraceTest
             .redirectErrorStream(true).redirectOutput(out.toFile()).start();
         try
         {
-            assertTrue(process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES), "another JDK answers");
+            assertTrue(process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES), "another JDK answers");
         }
         finally
         {

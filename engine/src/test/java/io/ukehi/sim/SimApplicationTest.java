@@ -11,7 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** State machines that are not the simulator's own: a sound one passes, each way to be wrong is found and reported. */
+/**
+ * State machines that are not the simulator's own: a correct one passes, each way to be wrong is found and reported.
+ */
 class SimApplicationTest
 {
     private static final long SEED = Long.getLong("ukehi.sim.seed", 1);

@@ -17,7 +17,7 @@ import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.FrontendPort;
 
-/** A member's side of its clients for one life: the production classes, on a port of the {@link ClientNetwork}. */
+/** A member's side of its clients for one run: the production classes, on a port of the {@link ClientNetwork}. */
 final class SimFrontend implements FrontendPort
 {
     static final long CLUSTER_ID = 0x756B656869L;
@@ -115,7 +115,7 @@ final class SimFrontend implements FrontendPort
         return 0;
     }
 
-    /** The process ends. It has told its clients only if the gateway was closed. */
+    /** The process ends. It has told its clients only if the frontend was closed. */
     @Override
     public void close()
     {

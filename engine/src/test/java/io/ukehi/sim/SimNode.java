@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
 /**
- * A complete node over all of its lives: the production classes from the peers' codec to the files, with simulated
- * clocks, links and disk. From one life to the next only the disk stays, and the observers' notes on it.
+ * A complete node over all of its runs: the production classes from the peers' codec to the files, with simulated
+ * clocks, links and disk. From one run to the next only the disk stays, and the observers' notes on it.
  */
 final class SimNode implements RaftInvariants.Replica
 {
@@ -64,7 +64,7 @@ final class SimNode implements RaftInvariants.Replica
     private long bootId = 1;
     private long startCount;
     private long introductionDueNs;
-    /** The process stood still behind the reading of its clock: until the end of the cycle it is what it was then. */
+    /** The process stood still after the reading of its clock: until the end of the cycle it is what it was then. */
     private boolean isStalled;
     /** While a message is handled that is not as it was sent. */
     private boolean isHearingDamage;
@@ -102,7 +102,7 @@ final class SimNode implements RaftInvariants.Replica
             this, new PeerPublisher(CLUSTER_ID, GROUP_ID, id, world.network().linkOf(this)));
     }
 
-    /** A life begins, with what the disk holds. Throws what a program would print before it ends. */
+    /** A run begins, with what the disk holds. Throws what a program would print before it ends. */
     void start()
     {
         clock.worldTime(world.timeNs());
@@ -275,7 +275,7 @@ final class SimNode implements RaftInvariants.Replica
             hearing.onHeard(event, listened.ns());
         }
         rules.onHeard(event.from, listened.ns());
-        // One that comes before its sender has introduced itself, or is of a life that is over, is not.
+        // One that comes before its sender has introduced itself, or is of a run that is over, is not.
         Violation.check(event.isDamaged ||
             drops.total() - dropsBefore == drops.get(DropReason.UNKNOWN_SENDER) - strangersBefore,
             "a whole message of a peer is taken", id, drops.total());
@@ -298,7 +298,7 @@ final class SimNode implements RaftInvariants.Replica
         return replica.query(0, readId, consistency, maxLagNs, query, 0, length);
     }
 
-    /** Closed in order, as an operator does. */
+    /** Closes the node cleanly, as an operator does. */
     void stop()
     {
         clock.worldTime(world.timeNs());
@@ -308,7 +308,7 @@ final class SimNode implements RaftInvariants.Replica
         wal.close();
     }
 
-    /** A life ends. The old process keeps the old disk, where nothing it still does matters. */
+    /** A run ends. The old process keeps the old disk, where nothing it still does matters. */
     void end(final boolean isPowerCut)
     {
         isUp = false;
@@ -340,7 +340,7 @@ final class SimNode implements RaftInvariants.Replica
         flushDueNs = Long.MAX_VALUE;
     }
 
-    /** Whether a snapshot is under way from a leader. */
+    /** Whether a snapshot is in flight from a leader. */
     boolean isReceiving()
     {
         return isUp && replica.snapshotReceivedPercent() >= 0;

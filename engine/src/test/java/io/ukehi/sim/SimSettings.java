@@ -13,8 +13,8 @@ import io.ukehi.log.Durability;
 import java.util.stream.IntStream;
 
 /**
- * The settings of a simulated cluster, drawn from its seed: size, timeouts, lengths (small, so that limits are often
- * reached), load, and how often each fault happens.
+ * The settings of a simulated cluster, chosen at random from its seed: size, timeouts, lengths (small, so that limits
+ * are often reached), load, and how often each fault happens.
  */
 final class SimSettings
 {
@@ -79,7 +79,7 @@ final class SimSettings
     final boolean isDamaging;
     /** Users that never wait. */
     final int senders;
-    /** Commands that one of them may have under way. */
+    /** Commands that one of them may have in flight. */
     final int sessionWindow;
     /** How often a user rests, at times for longer than its session lives. */
     final double absenceRate;
@@ -277,7 +277,7 @@ final class SimSettings
     {
         return switch (random.nextInt(6))
         {
-            // What is promised where nothing is forced, or is damaged, is a matter of how many nodes there are.
+            // What is promised where nothing is synced, or is damaged, is a matter of how many nodes there are.
             case 0 -> isChanging ? Durability.BATCH : Durability.ASYNC;
             case 1 -> Durability.EVERY;
             default -> Durability.BATCH;

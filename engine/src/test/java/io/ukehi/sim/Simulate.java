@@ -4,8 +4,10 @@ import java.io.PrintStream;
 import java.util.ArrayDeque;
 
 /**
- * The simulator by hand: {@code --seed N [--seeds N] [--events N] [--trace | --digest | --mix-ups]}. Each seed is lived
- * through as a {@link World} and as {@link MixUps}, or as the latter alone.
+ * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
+ * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed twice: as a cluster with faults
+ * ({@link World}), and as clusters with operators' mistakes ({@link MixUps}). With {@code --mix-ups} it runs only the
+ * latter.
  */
 public final class Simulate
 {
@@ -20,7 +22,10 @@ public final class Simulate
         System.exit(run(args, System.out));
     }
 
-    /** Does what the command says; its exit code: 0 if all is well, 1 if a rule is violated, 2 for a wrong argument. */
+    /**
+     * Runs a command line, and returns its exit code: 0 if no seed violates a rule, 1 if one does, and 2 for an unknown
+     * argument.
+     */
     public static int run(final String[] args, final PrintStream out)
     {
         long seed = 1;
@@ -94,7 +99,7 @@ public final class Simulate
         }
     }
 
-    /** Where an exception came from that no rule is about. */
+    /** The top of the stack trace, if an unexpected exception caused the violation. */
     private static String stackOf(final Violation violation)
     {
         final StringBuilder text = new StringBuilder();
@@ -140,10 +145,10 @@ public final class Simulate
      * Runs a state machine of your own through the faults of many seeds, one after the other.
      *
      * @param application the state machine and its commands.
-     * @param seed        first seed; the others follow it.
-     * @param seeds       how many.
-     * @param events      of each seed before its faults end; 20,000 is a good number.
-     * @throws Violation whose message is the report of the first seed that breaks a rule.
+     * @param seed        the first seed; the others are the numbers that follow it.
+     * @param seeds       the number of seeds to run.
+     * @param events      the number of events in each seed before its faults end; 20,000 is a good value.
+     * @throws Violation if a seed violates a rule. Its message is the report of the first such seed.
      */
     public static void check(final SimApplication application, final long seed, final long seeds, final long events)
     {
@@ -160,7 +165,7 @@ public final class Simulate
         }
     }
 
-    /** Lives through a seed once more, and tells of its end. */
+    /** Runs a seed again, and returns the report of its violation, with the command that replays it. */
     public static String report(final long seed, final long events)
     {
         return report(seed, events, null);

@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The quick test runs fixed seeds. The long one draws new seeds and prints the first. {@code ukehi.sim.seed} sets the
- * first seed, {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of each.
+ * The quick test runs fixed seeds. The long one chooses new seeds at random and prints the first.
+ * {@code ukehi.sim.seed} sets the first seed, {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of
+ * each.
  */
 class SwarmTest
 {
@@ -30,7 +31,7 @@ class SwarmTest
      * only while its node is down, where recovery finds it before any reader does; leaders do not keep a slow or a full
      * disk for long enough; to have come past a snapshot while it is received takes entries that were on their way for
      * long; and few voters stay in doubt for as long as a change of the members waits for them. Two nodes seldom claim
-     * one id for long enough, lives and identities keep most forked logs away, and all simulated nodes are of one
+     * one id for long enough, run ids and identities keep most forked logs away, and all simulated nodes are of one
      * version.
      */
     private static final Set<CoverageMark> ELSEWHERE = EnumSet.of(

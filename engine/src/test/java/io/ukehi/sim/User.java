@@ -48,7 +48,7 @@ abstract class User implements IdleStrategy
         DONE
     }
 
-    private static final long PATIENT_NS = 30_000 * SimSettings.MS;
+    private static final long LONG_TIMEOUT_NS = 30_000 * SimSettings.MS;
     private static final long BACKOFF_MIN_NS = 20 * SimSettings.MS;
     private static final long BACKOFF_MAX_NS = 250 * SimSettings.MS;
 
@@ -114,7 +114,7 @@ abstract class User implements IdleStrategy
         host.wire.hasHeardIdentity = false;
         unknown.clear();
         unsent.clear();
-        messageTimeoutNs = Phase.FAULTS != phase || random.nextBoolean() ? PATIENT_NS :
+        messageTimeoutNs = Phase.FAULTS != phase || random.nextBoolean() ? LONG_TIMEOUT_NS :
             1 + random.nextLong(1 + random.nextLong(4 * settings.electionMaxNs));
         // Every setting is given, so that no property or variable changes a run.
         final ClientContext context = new ClientContext()
@@ -123,7 +123,7 @@ abstract class User implements IdleStrategy
             .clusterIdentity(namesCluster ? HexFormat.of().toHexDigits(world.users().identity()) : null)
             .embeddedDriver(true).useDriverInvoker(false).securityDirectoryName(null).aeronDirectoryName(null)
             .responseChannel("").responseStreamId(0).termLength(0).maxCommandLength(SimApplication.MAX_LENGTH)
-            .connectTimeoutNs(PATIENT_NS).messageTimeoutNs(messageTimeoutNs)
+            .connectTimeoutNs(LONG_TIMEOUT_NS).messageTimeoutNs(messageTimeoutNs)
             .keepAliveIntervalNs(2 * tickNs).keepAliveTimeoutNs(6 * tickNs).backoffNs(BACKOFF_MIN_NS, BACKOFF_MAX_NS)
             .maxOutstanding(random.between(1, 16)).fragmentLimit(random.between(1, 64))
             .nanoClock(host::nanoTime).idleStrategy(this);
@@ -144,7 +144,7 @@ abstract class User implements IdleStrategy
     final boolean isFitForLastCalls()
     {
         final Configuration members = world.users().members();
-        return PATIENT_NS == messageTimeoutNs && Arrays.stream(endpoints).anyMatch(members::isVoter);
+        return LONG_TIMEOUT_NS == messageTimeoutNs && Arrays.stream(endpoints).anyMatch(members::isVoter);
     }
 
     /** The user's next turn comes at this time or earlier, but not during a rest. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ViolationReportTest
 {
     private static final long EVENTS = 20_000;
-    private static final long PATIENCE_NS = 10_000_000_000L;
+    private static final long TIMEOUT_NS = 10_000_000_000L;
 
     @Test
     void shouldTellRuleNodesEventsAndTheCommandThatBringsItBack() throws Exception
@@ -94,6 +94,6 @@ class ViolationReportTest
 
         assertEquals(1, code);
         assertTrue(bytes.toString(StandardCharsets.UTF_8).contains("VIOLATION: " + violation + "\n"));
-        assertTrue(durationNs < PATIENCE_NS, "replayed in " + durationNs / 1_000_000 + " ms");
+        assertTrue(durationNs < TIMEOUT_NS, "replayed in " + durationNs / 1_000_000 + " ms");
     }
 }

@@ -236,7 +236,7 @@ final class Workload
         lastSeen[client * settings.keys + history.key(op)] = isWritten ? history.value(op) : result;
     }
 
-    /** No more commands; those under way come to their ends. */
+    /** No more commands; those in flight come to their ends. */
     void end()
     {
         isEnding = true;

@@ -168,7 +168,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             writingNs += TimeUnit.MILLISECONDS.toNanos(1);
             if (replica.snapshotTakenBytes() < 0 && ++attemptCount[0] > MAX_SNAPSHOT_ATTEMPTS)
             {
-                throw new AssertionError("the state machine's task gives the snapshot up again and again");
+                throw new AssertionError("the state machine's snapshot task fails at every attempt");
             }
             return replica.snapshotIndex() >= index || !replica.takeSnapshot();
         });

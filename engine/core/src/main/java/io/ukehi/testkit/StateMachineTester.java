@@ -25,14 +25,15 @@ import java.util.function.Supplier;
  *   tester.restart();
  *   assertEquals(5, tester.machine().total());
  * </pre>
- * The tester gives everything to <b>two</b> state machines, each on the engine's own replica. After each step it
- * compares their replies, {@link StateMachine#stateDigest() digests} and messages, and throws {@link AssertionError} if
- * they differ. So it finds a state machine that depends on a clock or on randomness, and a snapshot that leaves
- * something out. An exception of the state machine arrives as a {@link StateMachineException}.
+ * The tester runs <b>two</b> instances of the state machine, each on the engine's own replica, and gives both the same
+ * input. After each step it compares their replies, {@link StateMachine#stateDigest() digests} and messages, and throws
+ * {@link AssertionError} if they differ. So it finds a state machine that depends on a clock or on randomness, and a
+ * snapshot that leaves something out. If the state machine throws, the tester's method throws a
+ * {@link StateMachineException}.
  * <p>
- * Commands have up to 1023 KiB. Their log stays in memory. One thread.
+ * A command may be up to 1023 KiB long. The log of all commands stays in memory. A tester is not thread-safe.
  *
- * @param <M> the state machine.
+ * @param <M> the type of the state machine.
  */
 public final class StateMachineTester<M extends StateMachine>
 {
@@ -41,7 +42,7 @@ public final class StateMachineTester<M extends StateMachine>
     /** The first one restarts from snapshots, the second one replays the whole log. */
     private final List<MemberInMemory<M>> members;
 
-    /** @param factory makes a new state machine with an empty state at each call. */
+    /** @param factory a supplier that returns a new state machine with an empty state at each call. */
     public StateMachineTester(final Supplier<M> factory)
     {
         Settings.checkJvm();
@@ -54,7 +55,7 @@ public final class StateMachineTester<M extends StateMachine>
         }
     }
 
-    /** The state machine, to look at. It is another object after each {@link #restart()}. */
+    /** Returns the state machine, so that the test can inspect it. Each {@link #restart()} creates a new one. */
     public M machine()
     {
         return members.getFirst().machine;
@@ -67,22 +68,22 @@ public final class StateMachineTester<M extends StateMachine>
     }
 
     /**
-     * Returns the answer of {@link StateMachine#onQuery}.
+     * Runs a query, and returns the answer of {@link StateMachine#onQuery}.
      *
-     * @throws QueryFailedException if that threw. The test can go on, as a member does.
+     * @throws QueryFailedException if {@code onQuery} threw. The tester stays usable, as a member of a cluster does.
      */
     public byte[] query(final byte[] query)
     {
         return compared("answers to a query", member -> List.of(member.query(query))).getFirst();
     }
 
-    /** The cluster's time. It begins with the year 2030, and stands still unless {@link #advance} moves it. */
+    /** Returns the cluster time. It starts on 1 January 2030, and stands still unless {@link #advance} moves it. */
     public Instant now()
     {
         return Instant.EPOCH.plusNanos(members.getFirst().nowNs);
     }
 
-    /** Lets the cluster's time pass. Each timer fires at its deadline, also one that another timer sets. */
+    /** Advances the cluster time. Each timer fires at its deadline, including timers that other timers set. */
     public void advance(final Duration time)
     {
         if (time.isNegative())
@@ -101,14 +102,17 @@ public final class StateMachineTester<M extends StateMachine>
         compareStates("after the end of a session");
     }
 
-    /** The messages that the state machine has pushed to the client's present session, oldest first. */
+    /** Returns the messages that the state machine has pushed to the client's current session, oldest first. */
     public List<byte[]> pushed()
     {
         return compared("messages to the client", member -> 0 == member.sessionId ?
             List.of() : read(PushReader.ofSession(member.replica.pushes(), member.sessionId, 1)));
     }
 
-    /** The messages that the state machine has published on a topic, oldest first; the newest 16 MiB of them. */
+    /**
+     * Returns the messages that the state machine has published on a topic, oldest first. The tester keeps only the
+     * newest 16 MiB of messages, over all topics and sessions.
+     */
     public List<byte[]> published(final long topic)
     {
         return compared("messages of topic " + topic,
@@ -117,7 +121,7 @@ public final class StateMachineTester<M extends StateMachine>
 
     /**
      * Takes a snapshot, and replaces both state machines. One loads the snapshot, and the other applies all commands
-     * again. Timers, the session and messages stay, and a new term begins, as in a cluster.
+     * again. Timers, the session and messages survive the restart, and a new term begins, as in a cluster.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */

@@ -81,10 +81,10 @@ class FailingCallbackTest
     @Test
     void shouldNameTheEntryOfTheSessionWhenOnSessionOpenedThrows()
     {
-        final StateMachineTester<Failing> sound = new StateMachineTester<>(() -> new Failing("none"));
-        sound.apply(new byte[1]);
+        final StateMachineTester<Failing> healthy = new StateMachineTester<>(() -> new Failing("none"));
+        healthy.apply(new byte[1]);
         final StateMachineTester<Failing> tester = new StateMachineTester<>(() -> new Failing("onSessionOpened"));
-        assertEquals(sound.machine().lastIndex - 1,
+        assertEquals(healthy.machine().lastIndex - 1,
             assertThrows(StateMachineException.class, () -> tester.apply(new byte[1])).index());
     }
 

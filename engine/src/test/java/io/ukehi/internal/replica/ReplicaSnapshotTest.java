@@ -182,7 +182,7 @@ class ReplicaSnapshotTest
         LongStream.rangeClosed(1, BackupStream.LIMIT + 1).forEach(subscribe);
         assertEquals(BackupStream.LIMIT, streams.count());
 
-        nowNs += BackupStream.PATIENCE_NS;
+        nowNs += BackupStream.STALL_TIMEOUT_NS;
         streams.doWork(nowNs);
         assertEquals(BackupStream.LIMIT, streams.count(), "nobody wants a place");
         LongStream.of(98, 99).forEach(subscribe);

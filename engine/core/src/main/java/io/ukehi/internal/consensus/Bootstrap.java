@@ -137,7 +137,7 @@ final class Bootstrap
     /**
      * The cluster has already begun, so this new member will begin no other.
      *
-     * @param fromId   that belongs to it.
+     * @param fromId   a member of that cluster.
      * @param identity of that cluster, 0 if unknown.
      */
     void onCluster(final int fromId, final long identity)

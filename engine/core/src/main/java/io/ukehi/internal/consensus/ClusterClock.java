@@ -18,7 +18,7 @@ import io.ukehi.internal.raft.Introduction;
  *   <li>Otherwise time approaches the wall clock by one part in {@value #SLEW} of what elapses, no faster than a poor
  *   quartz may run. So small errors do not add up over the years.</li>
  * </ul>
- * It never falls behind the newest entry.
+ * Cluster time is never earlier than the time of the newest entry.
  */
 final class ClusterClock
 {

@@ -5,17 +5,17 @@ import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides what all members must do alike. The leader writes it into the {@link Configuration}, so that it is in force
- * from the same entry on everywhere.
+ * Decides the limits and the state machine version that all members must share. The leader writes them into the
+ * {@link Configuration}, so that they are in force from the same entry on everywhere.
  * <p>
- * <b>The greatest state</b> of a group, in bytes: each member reports how much it has memory for, and the lowest value
- * counts. There is no limit until all members have a version that knows it. A limit stays while any member has that
- * much memory. A member that returns with less gets a warning, and the others continue. The limit rises when all
- * members have more, and falls when no member has that much.
+ * <b>The maximum size of the state</b> of a group, in bytes: each member reports how much it has memory for, and the
+ * lowest value counts. There is no limit until all members have a version that knows it. A limit stays while any member
+ * has that much memory. A member that returns with less gets a warning, and the others continue. The limit rises when
+ * all members have more, and falls when no member has that much.
  * <p>
  * <b>The number of pending timers</b> and <b>the bytes of kept replies</b> have limits by the same rule.
  * <p>
- * <b>The version of the state machine's rules</b>: the highest one that all members know. It never falls, because the
+ * <b>The state machine version</b> is the highest one that all members know. It never falls, because the
  * state may depend on it.
  */
 final class ClusterLimits
@@ -24,7 +24,7 @@ final class ClusterLimits
     private final Membership membership;
     private final Peers peers;
     private boolean isLengthNews = true;
-    /** Of the configuration for which the length was agreed. */
+    /** Index of the configuration for which the maximum command length was computed. */
     private long lengthIndex;
     private int agreedCommandLength;
 
@@ -35,7 +35,7 @@ final class ClusterLimits
         this.peers = peers;
     }
 
-    /** A member has told another longest command. */
+    /** A member has reported a different maximum command length. */
     void onCommandLength()
     {
         isLengthNews = true;
@@ -100,8 +100,8 @@ final class ClusterLimits
     }
 
     /**
-     * The version of the rules that the leader writes. It rises only while all members are there, so that an operator
-     * who has stopped a member can still start it with the earlier program.
+     * The state machine version that the leader writes. It rises only while all members are present, so that an
+     * operator who has stopped a member can still start it with the earlier program.
      */
     int rulesVersion(final Configuration current, final long nowNs)
     {

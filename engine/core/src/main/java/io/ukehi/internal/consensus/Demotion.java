@@ -3,12 +3,12 @@ package io.ukehi.internal.consensus;
 import io.ukehi.internal.raft.Configuration;
 
 /**
- * Turns a voter that is silent for long into a learner until it is back, if this is configured. A group of five with
- * two machines down then survives the loss of a third. It never goes below a number of voters, and always leaves a
- * majority that answers. The configuration marks a demoted voter, so that any later leader makes it a voter again when
- * it has caught up.
+ * If configured, turns a voter that has been silent for a long time into a learner until it is back. A group of five
+ * with two machines down then survives the loss of a third. Demotion never goes below a minimum number of voters, and
+ * always leaves a majority that answers. The configuration marks a demoted voter, so that any later leader makes it a
+ * voter again when it has caught up.
  * <p>
- * One at a time, as any change of the members, and none while another is under way.
+ * Voters are demoted one at a time, and never while another change of the members is in progress.
  */
 final class Demotion
 {

@@ -11,7 +11,7 @@ import io.ukehi.internal.raft.Refusal;
  * reads.
  * <p>
  * It watches one entry at a time, from the cycle after its append. The disk is slow if several entries in a row are
- * slow; a single slow force does not count.
+ * slow; a single slow fsync does not count.
  */
 final class DiskWatch
 {

@@ -8,25 +8,25 @@ import io.ukehi.internal.raft.Introduction;
 /**
  * A node that may have lost acknowledged entries does not vote, stand for election or acknowledge anything until it has
  * caught up past the possible loss (protocol-aware recovery, FAST '18). It still follows, appends and applies, and its
- * answers to heartbeats keep the leader that repairs it in office.
+ * answers to heartbeats keep the leader that repairs it from stepping down.
  * <p>
  * <b>What could go wrong.</b> Raft's safety rests on this: the majority that made an entry durable and the majority
  * that elects a later leader have a node in common, and that node holds the entry when it votes (section 5.4.3). A node
  * that has lost the entry and votes breaks it.
  * <p>
- * <b>Why the rule is enough.</b> Call <i>owed</i> every entry that an earlier life of this node acknowledged and that
+ * <b>Why the rule is enough.</b> Call <i>owed</i> every entry that an earlier run of this node acknowledged and that
  * is committed by counting it, now or later. While in doubt this node is in no electing majority, so the common node is
  * always one that holds what it acknowledged, and every leader has all owed entries of the terms before its own. Let
- * the leader of this node's current term say, in answer to a question that was asked <i>in this life</i>, that its log
+ * the leader of this node's current term say, in answer to a question that was asked <i>in this run</i>, that its log
  * ends at X. The stored term is intact and never falls, so no owed entry is of a later term than the leader's. An owed
  * entry of an earlier term is in the leader's log, before its own first entry; one of its own term was in its log
- * before this node could acknowledge it, so before this life began, and a leader never removes an entry. So nothing
- * owed lies behind X, for good; nor does it lie behind the bound that recovery has stored. Once this node's log is the
- * leader's up to the lower of the two, and durable, nothing owed is missing: only then is the doubt cleared, and that
- * is durable before the first vote or acknowledgement.
+ * before this node could acknowledge it, so before this run began, and a leader never removes an entry. So no owed
+ * entry lies after X, now or later; nor does one lie after the bound that recovery has stored. Once this node's log is
+ * the leader's up to the lower of the two, and durable, nothing owed is missing: only then is the doubt cleared, and
+ * that is durable before the first vote or acknowledgement.
  * <p>
  * <b>An older copy</b> of a directory has lost its term too, so its leader may be a deposed one. It asks that leader
- * only after {@link Witnesses} have told it the term. So does a new node whose leader has entries.
+ * only after the other voters have told it the term ({@link Witnesses}). So does a new node whose leader has entries.
  * <p>
  * <b>A new node</b>, with a new data directory, may have lost an earlier one, with its term and vote. It is in doubt
  * like any other, with one exception: while its log is empty it votes for candidates with empty logs, and may be one.
@@ -53,7 +53,7 @@ final class Doubt implements Eligibility, OlderCopies
     /** Term of the leader that has answered last. */
     private long answeredTerm = -1;
     private long askAgainNs;
-    /** Whether this life has been in doubt, and so knows that its log may have become shorter. */
+    /** Whether the node has been in doubt in this run, and so knows that its log may have become shorter. */
     private boolean isLossKnown;
     /** Whether this new node has met a leader with entries. */
     private boolean isClusterFound;
@@ -186,7 +186,7 @@ final class Doubt implements Eligibility, OlderCopies
     /**
      * The leader of the current term has answered how far its log reaches.
      *
-     * @param runId from the request. An answer to an earlier life may be from before the loss.
+     * @param runId from the request. An answer to an earlier run may be from before the loss.
      */
     void onLeaderLog(final int fromId, final long term, final long runId, final long lastIndex)
     {

@@ -9,13 +9,14 @@ import io.ukehi.raft.Role;
 import java.util.SplittableRandom;
 
 /**
- * Elections: the election timer, candidates and voters (Raft section 5.2 and 5.4.1), PreVote (thesis 9.6) and loyalty
- * to a living leader (thesis 4.2.3).
+ * Elections: the election timer, candidates and voters (Raft section 5.2 and 5.4.1), PreVote (thesis 9.6) and leader
+ * stickiness (thesis 4.2.3).
  * <p>
- * The timeout is drawn once each time the timer is reset, and passes while the node listens ({@link ListeningClock}). A
- * node whose timer runs out first asks whether it would be elected. Only if a majority agrees, it moves the term and
- * stands. A voter refuses while it hears a leader. Otherwise it decides by term and log alone. The candidate need not
- * be a member in its configuration, which may be an old one. A node in doubt neither votes nor stands.
+ * The timeout is chosen at random each time the timer is reset, and passes while the node listens
+ * ({@link ListeningClock}). A node whose timer runs out first asks whether it would be elected. Only if a majority
+ * agrees does it increment the term and stand. A voter refuses while it hears a leader. Otherwise it decides by term
+ * and log alone. The candidate need not be a member in its configuration, which may be an old one. A node in doubt
+ * neither votes nor stands.
  */
 final class Election
 {
@@ -122,7 +123,7 @@ final class Election
         return state.membership.maySelfStand(state.commitIndex());
     }
 
-    /** Any message of the current leader shows that it lives. */
+    /** Any message of the current leader shows that it is alive. */
     void onLeaderContact()
     {
         leaderHeard = true;
@@ -367,8 +368,8 @@ final class Election
     }
 
     /**
-     * Whether the lease of a leader that this node has answered may still rely on it (thesis 6.4.1). Unlike loyalty,
-     * which only gives stability, this promise survives a change of term or leader and a restart.
+     * Whether the lease of a leader that this node has answered may still rely on it (thesis 6.4.1). Unlike leader
+     * stickiness, which only gives stability, this promise survives a change of term or leader and a restart.
      */
     private boolean isPromised()
     {

@@ -18,9 +18,9 @@ import io.ukehi.internal.raft.Refusal;
  * and none while the follower is in doubt. At most one is sent in a cycle.
  * <p>
  * <b>Forks.</b> Every later leader has all committed entries (section 5.4). If a committed entry differs from the
- * leader's, the rules were broken, for example by a copied data directory, and there are two histories. The node
- * searches for the first difference for a moment, and tells the leader. Then it stops and reports where the histories
- * differ.
+ * leader's, Raft's assumptions were violated, for example by a copied data directory, and there are two histories. The
+ * node searches for the first difference for a moment, and tells the leader. Then it stops and reports where the
+ * histories differ.
  * <p>
  * Invariant: {@code verifiedIndex <= lastIndex} while a leader is followed.
  */
@@ -44,7 +44,10 @@ final class Follower
     long leaderCommitIndex;
     private long ackedIndex;
     private boolean isAckDue;
-    /** About how many bytes of the leader's window wait for an acknowledgement. A short append counts for its place. */
+    /**
+     * About how many bytes of the leader's window wait for an acknowledgement. A short append counts for its slot in
+     * the window.
+     */
     private long unackedBytes;
     /** Lowest committed entry that is known to differ from the leader's; 0 if there is none. */
     private long forkedIndex;

@@ -6,7 +6,7 @@ import io.ukehi.internal.raft.Message;
 /**
  * Hands leadership to another voter (thesis 3.10): brings it up to date while commands wait, and asks it to stand at
  * once. After an election timeout the leader gives up and accepts commands again. It does so on request, and by itself
- * when its disk is slow or full and another voter is better.
+ * when its disk is slow or full and another voter is better suited.
  */
 final class Handover
 {
@@ -74,7 +74,7 @@ final class Handover
         }
     }
 
-    /** Begins to hand over. Returns false if the target is no voter among the peers, or a transfer is under way. */
+    /** Begins to hand over. Returns false if the target is no voter among the peers, or a transfer is in progress. */
     boolean to(final int targetId)
     {
         final int position = state.membership.positionOf(targetId);

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Sends and receives the messages in which members describe themselves, and keeps their content in {@link Peers}. A
- * node accepts other messages only from a peer that has introduced itself with its latest {@link RunIds life}. It drops
- * messages from another cluster, and reports that once.
+ * node accepts other messages only from a peer that has introduced itself with its latest {@link RunIds run id}. It
+ * drops messages from another cluster, and reports that once.
  */
 final class Introductions
 {
@@ -99,7 +99,8 @@ final class Introductions
         final boolean hasHeardNothing = 0 != introduction.runId && 0 == introduction.heardCount;
         if (isNextRun || !knowsThisRun || hasHeardNothing)
         {
-            // A new life accepts no message before it knows this node's, and it waits for this answer before it votes.
+            // A restarted peer accepts no message before it knows this node's run id, and it waits for this answer
+            // before it votes.
             peer.isTold &= !isNextRun;
             introduceSoon(peer);
         }
@@ -165,7 +166,7 @@ final class Introductions
         state.wallCorrectionNs = state.peers.middleDifferenceNs();
     }
 
-    /** Sends an additional introduction, because one of the two nodes does not know the other's present life. */
+    /** Sends an additional introduction, because one of the two nodes does not know the other's run id. */
     private void introduceSoon(final Peer peer)
     {
         if (!peer.isTold || state.nowNs() - peer.toldNs >= state.config.heartbeatIntervalNs)

@@ -6,11 +6,11 @@ import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
 
 /**
- * The configuration in force, and what a majority of it is. A configuration is in force while its entry is in the log,
- * committed or not. If the entry is removed, the one before is in force again (thesis 4.1).
+ * Tracks the configuration in force, and computes its majorities. A configuration is in force while its entry is in the
+ * log, committed or not. If the entry is removed, the one before is in force again (thesis 4.1).
  * <p>
- * Peers are all other members, learners too, by position; positions change with the configuration. Allocates only when
- * that happens.
+ * Peers are all other members, learners too, by position; positions change with the configuration. This class allocates
+ * only when the configuration changes.
  */
 final class Membership
 {
@@ -67,7 +67,7 @@ final class Membership
     }
 
     /** Entries were removed from the log. Returns whether another configuration is in force now. */
-    boolean onCut(final long fromIndex)
+    boolean onTruncated(final long fromIndex)
     {
         final int before = count;
         while (indexes[count - 1] >= fromIndex)

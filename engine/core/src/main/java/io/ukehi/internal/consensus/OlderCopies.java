@@ -8,7 +8,7 @@ interface OlderCopies
     /** Whether this node may have lost entries. It tells the others. */
     boolean isDoubtful();
 
-    /** A peer knows a life that this directory never had. Returns false if everything was in doubt already. */
+    /** A peer knows a run id that this directory never had. Returns false if everything was in doubt already. */
     boolean onOlderCopy();
 
     /** A leader says that this node has started without entries that it had acknowledged. True if that is news. */
@@ -17,7 +17,7 @@ interface OlderCopies
     /**
      * A peer has sent an introduction after this node's start.
      *
-     * @param hasKeptRunning whether the sender has the life that this directory knew before.
+     * @param hasKeptRunning whether the sender has the run id that this directory knew before.
      */
     void onAnswer(int fromId, Introduction said, boolean hasKeptRunning);
 }

@@ -7,27 +7,28 @@ import io.ukehi.internal.raft.Introduction;
 final class Peer
 {
     final int id;
-    /** The accepted life, 0 if there is none yet, and its number. */
+    /** The accepted run id, 0 if there is none yet, and the number of that run. */
     long runId;
     long number;
-    /** Whether this directory knew that life before this node's start. */
+    /** Whether this directory knew that run before this node's start. */
     boolean hasKeptRunning = true;
-    /** Highest committed entry that this life has acknowledged to this node as its leader. */
+    /** Highest committed entry that this run has acknowledged to this node as its leader. */
     long acknowledgedIndex;
-    /** Whether this life began without entries that the one before had acknowledged. */
+    /** Whether this run began without entries that the one before had acknowledged. */
     boolean isLogShort;
     /** Whether and when this node has heard it since its own start. */
     boolean isHeard;
     long heardNs;
-    /** Introductions sent to this member id, and the highest count heard of the life that is known. */
+    /** Introductions sent to this member id, and the highest count heard of the run that is known. */
     long sentCount;
     long heardCount;
     /**
-     * Another life with the same id, 0 if there is none, and the number of introductions sent before it appeared.
+     * Another run id with the same member id, 0 if there is none, and the number of introductions sent before it
+     * appeared.
      */
     long otherRunId;
     long otherNumber;
-    /** Whether its directory has had the known life, or it is in doubt about that life's entries. */
+    /** Whether its directory has had the known run, or it is in doubt about that run's entries. */
     boolean isOtherSettled;
     long otherSentCount;
     String otherAddress = "";
@@ -36,7 +37,7 @@ final class Peer
     boolean isOtherAlive;
     /** Whether both have answered, and so run at the same time. */
     boolean isClaimed;
-    /** The content of its last introduction in the present life. */
+    /** The content of its last introduction in the present run. */
     boolean isIntroduced;
     boolean isNew;
     boolean isOlderVersion;
@@ -50,7 +51,7 @@ final class Peer
     long replyCapacity;
     int maxCommandLength;
     int rulesVersion;
-    /** As a leader; less than any priority until it is known. */
+    /** The peer's priority as a leader; less than any priority until it is known. */
     int priority = -1;
     boolean isDiskFull;
     boolean isDiskSlow;
@@ -63,7 +64,7 @@ final class Peer
     long epochDifferenceNs;
     boolean isTold;
     long toldNs;
-    /** The life of this node that the peer knows, and that is settled; see {@link Introduction}. */
+    /** The run id of this node that the peer knows, and that is settled; see {@link Introduction}. */
     long settledRunId;
 
     Peer(final int id)
@@ -71,7 +72,7 @@ final class Peer
         this.id = id;
     }
 
-    /** Whether a life is another one than the accepted one. An older version has none, and sends 0. */
+    /** Whether a run id differs from the accepted one. An older version has none, and sends 0. */
     boolean isOtherThanKnown(final long toldRunId)
     {
         return 0 != toldRunId && toldRunId != runId;

@@ -24,8 +24,8 @@ import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
 
 /**
- * The consensus rules of one node. All messages, commands and time enter here, and go on to a part. A part knows the
- * {@link RaftState} and small interfaces, never another part. This class connects them.
+ * The consensus algorithm of one node. All messages, commands and time enter here, and this class passes them on to its
+ * parts. A part knows the {@link RaftState} and small interfaces, never another part. This class connects them.
  * <p>
  * One thread runs a cycle: {@link #onCycle}, then messages and commands in any order, then {@link #doTimers}, {@link
  * #doReplication}, the log's flush and {@link #doProgress}. The outcome depends only on these calls.
@@ -77,8 +77,8 @@ public final class Raft implements PeerHandler
     }
 
     /**
-     * Sets the directory's record of its cluster, and counts this start. The operator hears of mistakes with members
-     * and clusters. Before any other call.
+     * Sets the directory's record of its cluster, and counts this start. The listener is told of operator mistakes with
+     * members and clusters. Call this before any other method.
      */
     public void cluster(final ClusterMemory memory, final ClusterListener operator)
     {
@@ -277,7 +277,7 @@ public final class Raft implements PeerHandler
     /**
      * Hands leadership to a peer. Commands wait meanwhile, for an election timeout at most.
      *
-     * @return false if this node does not lead, the target is no peer, or a transfer is under way.
+     * @return false if this node does not lead, the target is no peer, or a transfer is in progress.
      */
     public boolean transferLeadership(final int targetId)
     {
@@ -290,7 +290,7 @@ public final class Raft implements PeerHandler
         return state.isLeader() && leadership.handover.toSuccessor();
     }
 
-    /** Whether a transfer of leadership is under way. */
+    /** Whether a transfer of leadership is in progress. */
     public boolean isTransferring()
     {
         return state.isLeader() && leadership.handover.isInFlight();

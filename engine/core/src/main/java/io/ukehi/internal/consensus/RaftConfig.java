@@ -5,8 +5,8 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 
 /**
- * Settings of the consensus rules. Times are in nanoseconds. {@code NodeContext} describes and checks an operator's
- * settings; {@link #conclude()} checks what a node finds or draws itself.
+ * Settings of the consensus algorithm. Times are in nanoseconds. {@code NodeContext} describes and checks an operator's
+ * settings; {@link #conclude()} checks what a node finds or chooses itself.
  */
 public final class RaftConfig
 {
@@ -27,16 +27,16 @@ public final class RaftConfig
     /** Index up to which the log is known to be committed at the start. */
     public long initialCommitIndex;
     /**
-     * Id of this node's log, drawn when its data directory was made. If the configuration names another log for this
-     * node, it neither votes, nor stands, nor acknowledges.
+     * Id of this node's log, chosen at random when its data directory was made. If the configuration names another log
+     * for this node, it neither votes, nor stands, nor acknowledges.
      */
     public long logId = Configuration.NO_LOG;
     /**
-     * A number that no other start of this node has had; not 0. Every acknowledgement contains it, because Aeron has no
-     * connections that would show a restart.
+     * The run id: a number that no other start of this node has had; not 0. Every acknowledgement contains it, because
+     * Aeron has no connections that would show a restart.
      */
     public long runId = 1;
-    /** Identity of the cluster, drawn at random, should this node be its first leader; 0 for none. */
+    /** Identity of the cluster, chosen at random, should this node be its first leader; 0 for none. */
     public long newIdentity;
     /** Whether the cluster goes on without a lost majority, so that older entries have another identity. */
     public boolean isRecovered;
@@ -52,12 +52,12 @@ public final class RaftConfig
     public int timerCapacity = Configuration.NO_TIMER_LIMIT;
     /** Bytes of the sessions' kept replies for which this member has memory, 1 or more. */
     public long replyCapacity = Configuration.NO_REPLY_LIMIT;
-    /** Highest version of its rules that the state machine knows. */
+    /** Highest state machine version that this member supports. */
     public int rulesVersion;
     /** Longest command that this member accepts, in bytes; 0 if unknown. */
     public int maxCommandLength;
 
-    /** Election timeouts are drawn from min (inclusive) to max (exclusive). */
+    /** Election timeouts are chosen at random from min (inclusive) to max (exclusive). */
     public long electionTimeoutMinNs = 150_000_000L;
     public long electionTimeoutMaxNs = 300_000_000L;
     public long heartbeatIntervalNs = 50_000_000L;
@@ -75,7 +75,7 @@ public final class RaftConfig
 
     /** A leader gives leadership to a voter of a higher priority that has caught up; 0 or more. */
     public int priority;
-    /** Among equal priorities, the voter at this position leads, modulo their number. So groups have other leaders. */
+    /** Among equal priorities, the voter at this position leads, modulo their number. So groups' leaders differ. */
     public int turn = Membership.NOBODY;
     /** A voter that is silent for so long becomes a learner until it returns; 0 if never. */
     public long demotionTimeoutNs;
@@ -140,7 +140,7 @@ public final class RaftConfig
     void conclude()
     {
         Invariant.check(nodeId > 0, "a member id is greater than 0", nodeId);
-        Invariant.check(0 != runId, "an incarnation is not 0");
+        Invariant.check(0 != runId, "a run id is not 0");
         Invariant.check(initialCommitIndex >= 0, "a commit index is not negative", initialCommitIndex);
     }
 }

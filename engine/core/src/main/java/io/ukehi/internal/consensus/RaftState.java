@@ -18,8 +18,9 @@ import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.raft.Role;
 
 /**
- * The common state of all parts of the rules: the fields of Raft figure 2 that belong to no single role, and the time
- * of the cycle. Every change of term, vote, role and commit index goes through here, where its invariants are checked:
+ * The common state of all parts of the consensus algorithm: the fields of Raft figure 2 that belong to no single role,
+ * and the time of the cycle. Every change of term, vote, role and commit index goes through here, where its invariants
+ * are checked:
  * <ul>
  *   <li>the term never falls, and neither does the commit index;</li>
  *   <li>a vote is given once a term and never changed (section 5.2);</li>
@@ -155,17 +156,17 @@ final class RaftState
         return true;
     }
 
-    /** Tells the node around who the members are now. */
+    /** Tells the surrounding node who the members are now. */
     void announceMembers()
     {
         events.onConfiguration(membership.current(), membership.index());
     }
 
-    /** Cuts the log, and with it what it says of the members. */
+    /** Truncates the log, and drops the configurations of the removed entries. */
     void truncateFrom(final long index)
     {
         log.truncateFrom(index);
-        if (membership.onCut(index))
+        if (membership.onTruncated(index))
         {
             announceMembers();
         }
@@ -233,7 +234,7 @@ final class RaftState
      * Time after which a message to a peer counts as lost. A long one needs several of the transport's windows, and
      * each takes a round trip.
      */
-    long patienceNs(final int peerId)
+    long resendTimeoutNs(final int peerId)
     {
         return 2 * config.heartbeatIntervalNs + 4 * roundTrips.ofNs(peerId);
     }

@@ -29,7 +29,10 @@ final class ReadIndex implements ReadListener
     private long requestId = NONE;
     private long requestTicket;
     private long requestNs;
-    /** Of the patience, until an answer comes in time. The leader's voters may be farther than this node can tell. */
+    /**
+     * How often the timeout has doubled since an answer last came in time. The leader's voters may be farther away than
+     * this node can tell.
+     */
     private int doublings;
 
     ReadIndex(final RaftState state, final RaftListener listener)
@@ -50,7 +53,7 @@ final class ReadIndex implements ReadListener
         return settledTicket < lastTicket;
     }
 
-    /** A follower's questions. Work done. */
+    /** Sends a follower's request to its leader, or repeats it after a timeout. Returns work done. */
     int doWork()
     {
         if (settledTicket == lastTicket || Role.FOLLOWER != state.role() ||
@@ -60,7 +63,7 @@ final class ReadIndex implements ReadListener
         }
         if (NONE != requestId)
         {
-            if (state.nowNs() - requestNs < patienceNs() << doublings)
+            if (state.nowNs() - requestNs < resendTimeoutNs() << doublings)
             {
                 return 0;
             }
@@ -82,9 +85,9 @@ final class ReadIndex implements ReadListener
     }
 
     /** The leader asks the other voters before it answers, and may have to wait for an earlier round. */
-    private long patienceNs()
+    private long resendTimeoutNs()
     {
-        return state.patienceNs(state.leaderId()) + 2 * state.roundTrips.ofVotersNs();
+        return state.resendTimeoutNs(state.leaderId()) + 2 * state.roundTrips.ofVotersNs();
     }
 
     /** The leader answers; the term is this node's, and the sender its leader. Returns false if it is late. */
@@ -96,7 +99,7 @@ final class ReadIndex implements ReadListener
             return false;
         }
         requestId = NONE;
-        doublings = state.nowNs() - requestNs < patienceNs() ? 0 : doublings;
+        doublings = state.nowNs() - requestNs < resendTimeoutNs() ? 0 : doublings;
         onConfirmed(requestTicket, reply.index, requestNs);
         return true;
     }

@@ -23,7 +23,7 @@ import java.util.Arrays;
  */
 final class ReadRounds
 {
-    /** Greatest number of rounds under way. Later requests share the next one. A power of two. */
+    /** Greatest number of rounds in flight. Later requests share the next one. A power of two. */
     static final int MAX_IN_FLIGHT = 4;
 
     /** Peers that may have a question open, as many voters and learners as there may be at once. */
@@ -42,7 +42,7 @@ final class ReadRounds
     private long tail;
     private boolean isAsked;
     private long lastTicket;
-    // Of each peer that asks, the one question that is open: its number there, the peer's life, which round answers it.
+    // The one open request of each peer that asks: its request id, its run id, the round that answers it.
     private final int[] askerId = new int[MAX_ASKERS];
     private final long[] askerRequestId = new long[MAX_ASKERS];
     private final long[] askerRunId = new long[MAX_ASKERS];

@@ -15,17 +15,19 @@ import java.util.Arrays;
  * New voters catch up in rounds. A round has all entries that were in the log at its beginning. When a new voter
  * completes a round in less than the shortest election timeout, it is close enough to vote.
  * <p>
- * A plan ends with its leader. The same request to the next leader continues it.
+ * A change ends when its leader steps down. The same request to the next leader continues it.
  */
 final class Reconfiguration
 {
     private static final int MAX_ROUNDS = 32;
     /**
-     * Of the longest election timeout: how long a newcomer may be silent. With what may come before and after (a leader
-     * that is killed, a change that its predecessor had begun) the change ends within twice that.
+     * How long a newcomer may be silent, as a multiple of the longest election timeout. With what may come before and
+     * after (a leader that is killed, a change that its predecessor had begun) the change ends within twice that.
      */
-    private static final int PATIENCE = 5;
-    /** Of that: how long one that answers may get no further. It may be making its state from a snapshot. */
+    private static final int SILENCE_TIMEOUTS = 5;
+    /**
+     * How long a newcomer that answers may make no progress, as a multiple of that time. It may be loading a snapshot.
+     */
     private static final int STALL = 40;
 
     private final RaftState state;
@@ -50,7 +52,7 @@ final class Reconfiguration
         this.changes = changes;
     }
 
-    /** Leadership ends, perhaps because this very plan has removed the leader: one under way is one no more. */
+    /** Ends the change in progress, because leadership ends. The change itself may have removed the leader. */
     void abandon()
     {
         if (null != target)
@@ -113,7 +115,7 @@ final class Reconfiguration
             beginRound(i);
             progressNs[i] = state.nowNs();
         }
-        doubtUntilNs = state.nowNs() + PATIENCE * state.config.electionTimeoutMaxNs;
+        doubtUntilNs = state.nowNs() + SILENCE_TIMEOUTS * state.config.electionTimeoutMaxNs;
     }
 
     private void beginRound(final int i)
@@ -154,7 +156,7 @@ final class Reconfiguration
         return 1;
     }
 
-    /** Voters of before may be in doubt, too: if this leader were lost, they could not elect the next one. */
+    /** Existing voters may be in doubt, too: if this leader were lost, they could not elect the next one. */
     private boolean isElectable()
     {
         if (replicators.vouchingCount(target.voters()) >= Quorum.size(target.voters().length))
@@ -192,10 +194,10 @@ final class Reconfiguration
             CoverageMark.ANOTHER_ROUND.hit();
             beginRound(i);
         }
-        final long patienceNs = PATIENCE * state.config.electionTimeoutMaxNs;
+        final long timeoutNs = SILENCE_TIMEOUTS * state.config.electionTimeoutMaxNs;
         final long stalledNs = state.nowNs() - progressNs[i];
         final long silentNs = Math.min(stalledNs, replicator.silentNs());
-        if (rounds[i] > MAX_ROUNDS || silentNs > patienceNs || stalledNs > STALL * patienceNs)
+        if (rounds[i] > MAX_ROUNDS || silentNs > timeoutNs || stalledNs > STALL * timeoutNs)
         {
             CoverageMark.NEWCOMER_GIVEN_UP.hit();
             end(ReconfigurationOutcome.NEWCOMER_SILENT);

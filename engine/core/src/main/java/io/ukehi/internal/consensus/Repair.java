@@ -9,12 +9,12 @@ import io.ukehi.internal.raft.Message;
  * Repairs damaged entries of this node's log with those of peers, and sends peers the entries that they need. Committed
  * entries are the same bytes in every log, so any node with an intact copy can send them, not only the leader.
  * <p>
- * One request is under way at a time; peers are asked in turn, one a heartbeat interval. An answer costs one read and
+ * One request is in flight at a time; peers are asked in turn, one per heartbeat interval. An answer costs one read and
  * one message of at most {@link RaftConfig#maxAppendBytes}, or of a single larger entry. Received frames are verified
  * here, and the log compares them with their neighbours. So no peer can insert another entry.
  * <p>
  * Meanwhile the peer or the state machine that needs the entry waits. If this takes longer than
- * {@link RaftConfig#repairTimeoutNs}, no reachable member has the entry, and the node ends.
+ * {@link RaftConfig#repairTimeoutNs}, no reachable member has the entry, and the node stops.
  */
 final class Repair
 {

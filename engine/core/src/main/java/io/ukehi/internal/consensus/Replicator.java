@@ -16,7 +16,7 @@ import org.agrona.BitUtil;
  * messages. If a message is lost, acknowledgements stop or the peer refuses a later message, and the replicator probes
  * again. Peers are independent: a slow or dead one does not affect the others.
  * <p>
- * Invariants: {@code 0 <= matchIndex < nextIndex <= lastIndex + 1}; matchIndex never falls within an incarnation of
+ * Invariants: {@code 0 <= matchIndex < nextIndex <= lastIndex + 1}; matchIndex never falls within a run of
  * the peer; windows are never negative and never exceeded, but for a single entry that is larger than the window.
  */
 final class Replicator
@@ -60,7 +60,7 @@ final class Replicator
     private long inflightTail;
     private long inflightBytes;
     private long progressNs;
-    /** When the next message may follow one that is under way. */
+    /** When the next message may follow one that is in flight. */
     private long spacedNs;
     private int lossesInRow;
     /** When the peer last answered something new in this term, by {@link ListeningClock}. */
@@ -83,7 +83,7 @@ final class Replicator
         probeFrom(state.log.lastIndex() + 1);
     }
 
-    /** The peer is a member again in the same term. It still has its entries, but messages under way may be lost. */
+    /** The peer is a member again in the same term. It still has its entries, but messages in flight may be lost. */
     void resume()
     {
         CoverageMark.MEMBER_AGAIN_IN_THE_SAME_TERM.hit();
@@ -206,7 +206,7 @@ final class Replicator
     private void checkLost()
     {
         final boolean isWaiting = inflightHead < inflightTail;
-        if (isWaiting && state.nowNs() - progressNs > state.patienceNs(peerId) << lossesInRow)
+        if (isWaiting && state.nowNs() - progressNs > state.resendTimeoutNs(peerId) << lossesInRow)
         {
             CoverageMark.LOST_SENT_AGAIN.hit();
             lossesInRow = Math.min(lossesInRow + 1, MAX_LOSSES_IN_ROW);
@@ -227,7 +227,7 @@ final class Replicator
         checkInvariants();
     }
 
-    /** Whether the peer has the whole log, has answered the last round of heartbeats, and nothing is under way. */
+    /** Whether the peer has the whole log, has answered the last round of heartbeats, and nothing is in flight. */
     boolean isAtRest(final long round)
     {
         return heartbeatSequence == round && isStreaming && inflightHead == inflightTail && !isForked &&

@@ -18,8 +18,8 @@ final class Replicators
     private Replicator[] replicators = {};
     private long[] values = {};
     /**
-     * Of all members that were peers in this term. One that is added again continues with its numbers, because earlier
-     * answers may still be under way, and the follower would take new numbers for repetitions.
+     * The replicators of all members that were peers in this term. One that is added again continues with its numbers,
+     * because earlier answers may still be in flight, and the follower would take new numbers for repetitions.
      */
     private final Int2ObjectHashMap<Replicator> ofThisTerm = new Int2ObjectHashMap<>();
     private final long[] sentNs = new long[REMEMBERED];

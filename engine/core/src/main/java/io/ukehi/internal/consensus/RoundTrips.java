@@ -62,9 +62,9 @@ final class RoundTrips
     }
 
     /**
-     * Handles an introduction of a peer's accepted life.
+     * Handles an introduction of a peer's accepted run.
      *
-     * @param isAnswer whether the peer knows this node's present life. Otherwise it returns the time of another one.
+     * @param isAnswer whether the peer knows this node's current run id. Otherwise it returns the time of another one.
      * @return false if the introduction may be old.
      */
     boolean onIntroduction(final int fromId, final Introduction said, final boolean isAnswer, final long nowNs)

@@ -5,31 +5,31 @@ import io.ukehi.internal.raft.ClaimedMemberException;
 import io.ukehi.internal.raft.Introduction;
 
 /**
- * Decides from which process messages of a member are accepted: that with the latest life of its data directory.
+ * Decides which process of a member this node accepts messages from: the latest run on the member's data directory.
  * <p>
  * Raft relies on a member to remember its votes and acknowledgements. A data directory that is replaced by an older
  * copy has forgotten some, and a copy that runs beside its original votes twice. Neither node can notice that itself.
- * So each start on a directory is a life with a random number, which all messages carry. A directory stores its latest
- * lives, and members store the latest life that they have heard of each other. With this
+ * So each start on a directory begins a run with a random run id, which all messages carry. A directory stores its
+ * latest run ids, and each member stores the latest run id that it has heard from every other. With these:
  * <ul>
- *   <li>a new life replaces the known one if its directory has had that one, and the known one has been silent for
+ *   <li>a new run replaces the known one if its directory has had that one, and the known one has been silent for
  *   long;</li>
- *   <li>messages of any other life are dropped. That node learns which life is known. If its directory never had that
+ *   <li>messages of any other run are dropped. That node learns which run is known. If its directory never had that
  *   one, the directory is an <b>older copy</b>, and the node puts itself in doubt. Then its messages are
  *   accepted;</li>
- *   <li>if both lives answer, two nodes <b>claim</b> one id. The later one is told, and stops.</li>
+ *   <li>if both runs answer, two nodes <b>claim</b> one id. The later one is told, and stops.</li>
  * </ul>
- * An image of a running member has had the known life. A leader recognizes it by a log that ends before what that life
- * acknowledged. Witnesses keep a copy from voting while the members that could recognize it are down.
+ * An image of a running member has had the known run. A leader recognizes it by a log that ends before what that run
+ * acknowledged. {@link Witnesses} keeps a copy from voting while the members that could recognize it are down.
  * <p>
- * An older version has no lives, and sends 0. Its messages are accepted.
+ * An older version has no run ids, and sends 0. Its messages are accepted.
  */
 final class RunIds
 {
     private final RaftState state;
     private final OlderCopies copies;
     private long number;
-    /** The life before this one on this directory. Most peers know it. */
+    /** The previous run id of this directory. Most peers know it. */
     private long runIdBefore;
     /** Address of the last node that used this one's id. */
     private String claimantAddress = "";
@@ -40,7 +40,7 @@ final class RunIds
         this.copies = copies;
     }
 
-    /** Begins this life. It is durable before any message is sent. */
+    /** Begins this run. It is durable before any message is sent. */
     void begin()
     {
         number = state.memory.runNumber() + 1;
@@ -48,7 +48,7 @@ final class RunIds
         state.memory.beginRun(number, state.config.runId);
     }
 
-    /** Writes into an introduction what this node knows of its own lives and of the receiver's. */
+    /** Writes into an introduction what this node knows of its own runs and of the receiver's. */
     void stamp(final Peer peer, final Introduction own)
     {
         own.runId = state.config.runId;
@@ -60,7 +60,7 @@ final class RunIds
         own.heardCount = peer.heardCount;
     }
 
-    /** Whether the sender of an introduction has the accepted life of its member, or may replace that one now. */
+    /** Whether the sender of an introduction has the accepted run id of its member, or may replace that one now. */
     boolean accept(final Peer peer, final Introduction introduction)
     {
         if (peer.isOtherThanKnown(introduction.runId))
@@ -78,7 +78,7 @@ final class RunIds
         return true;
     }
 
-    /** Whether the other life of a member may replace the known one. */
+    /** Whether the other run of a member may replace the known one. */
     private boolean mayFollow(final Peer peer)
     {
         return 0 == peer.runId || (peer.isOtherSettled && !state.isPresent(peer));
@@ -100,7 +100,7 @@ final class RunIds
         peer.acknowledgedIndex = 0;
     }
 
-    /** Handles an introduction of another life than the known one. */
+    /** Handles an introduction of another run than the known one. */
     private void hearOfOther(final Peer peer, final Introduction introduction)
     {
         if (introduction.runId != peer.otherRunId)
@@ -118,7 +118,7 @@ final class RunIds
         checkClaim(peer);
     }
 
-    /** Whether the introduction was sent after the other life appeared. Introductions may be late or repeated. */
+    /** Whether the introduction was sent after the other run appeared. Introductions may be late or repeated. */
     private boolean isAnswer(final Peer peer, final Introduction introduction)
     {
         return introduction.knownRunId == state.config.runId && introduction.heardCount > peer.otherSentCount;
@@ -176,7 +176,7 @@ final class RunIds
         return false;
     }
 
-    /** Whether this directory has had a life. Very old ones are no longer stored, and are accepted. */
+    /** Whether this directory has had a run. Very old ones are no longer stored, and are accepted. */
     private boolean isOnDirectory(final long runId, final long runNumber)
     {
         final long there = state.memory.ownRunId(runNumber);

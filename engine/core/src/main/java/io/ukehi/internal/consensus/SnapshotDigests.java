@@ -80,7 +80,7 @@ public final class SnapshotDigests
         return disputedIndex > agreedIndex;
     }
 
-    /** Another member has one. */
+    /** Another member has sent the digest of one of its snapshots. */
     void onTold(final int memberId, final long index, final long digest)
     {
         if (state.membership.current().isMember(memberId))

@@ -12,8 +12,8 @@ import java.util.function.LongConsumer;
  * loss, so a gap means a lost connection. Chunks after a gap are ignored, and a status message, at most one in a cycle,
  * asks for them again.
  * <p>
- * It refuses a snapshot that contains no more than is committed here, and reports it as installed. It also refuses one
- * that is older than what is being received, when it comes late.
+ * It refuses a snapshot that contains no more than is committed here, and reports it as installed. It also refuses a
+ * late offer of a snapshot that is older than the one being received.
  */
 final class SnapshotReceiver
 {
@@ -87,7 +87,7 @@ final class SnapshotReceiver
         }
         else if (message.chunk > sink.nextChunk())
         {
-            // Reported once for each gap, because later chunks were under way before the leader learned of it.
+            // Reported once for each gap, because later chunks were in flight before the leader learned of it.
             isLost |= lostChunk != sink.nextChunk();
         }
     }

@@ -13,7 +13,7 @@ import org.agrona.ExpandableArrayBuffer;
  * The leader <b>offers</b> the snapshot until the peer names the first chunk that it needs. Then chunks follow one
  * another, limited by a window, by the peer's free space and by a transfer rate. The peer asks again for a lost chunk.
  * If it is silent for some time, the leader offers the snapshot again with another attempt number, and continues at the
- * chunk that the peer names. A crash on either side loses only chunks under way. The peer keeps the others, and another
+ * chunk that the peer names. A crash on either side loses only chunks in flight. The peer keeps the others, and another
  * leader can continue, because all members have the same bytes in a snapshot of the same index.
  */
 final class SnapshotSender
@@ -109,7 +109,7 @@ final class SnapshotSender
 
     private long stallNs()
     {
-        return 2 * state.patienceNs(peerId);
+        return 2 * state.resendTimeoutNs(peerId);
     }
 
     private boolean open()

@@ -9,29 +9,31 @@ import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Asks the other voters after a start, because the data directory may be an older copy. A copy has forgotten terms,
- * votes and acknowledged entries. But each majority that counted this node had another voter in it, a <b>witness</b>.
+ * votes and acknowledged entries. But each majority that counted this node had another voter in it, which remembers
+ * them. The class is named after these voters: they are witnesses of this node's past, not voters without data.
  * <ol>
  *   <li>The node neither votes nor acknowledges until it <b>knows the term</b>. For that, all other voters must answer,
  *   or a leader that a majority without this node confirms. One leader's word is not enough: it may have been suspended
  *   and replaced. The node then moves to the highest term, and gives no new vote in it.</li>
- *   <li>Then it votes only for logs that are as up to date as those of all witnesses (Raft section 5.4.1). Such a log
- *   has every entry that was committed with this node's help.</li>
+ *   <li>Then it votes only for logs that are as up to date as those of all other voters (Raft section 5.4.1). Such a
+ *   log has every entry that was committed with this node's help.</li>
  *   <li>The wait ends when its own durable log is such a log.</li>
  * </ol>
- * If a witness is silent, no rule can tell an older copy from a member that was only restarted. A cluster must survive
- * the loss of a minority, so the node then does without it: at once if the rest of a majority has been running since
- * the directory last heard it, otherwise after a timeout, which ends the whole wait. It never does so if witnesses are
- * <b>required</b>: by a setting, or because the directory is known to be a copy, or is new in a cluster that has begun.
+ * If another voter is silent, no rule can tell an older copy from a member that was only restarted. A cluster must
+ * survive the loss of a minority, so the node then does without it: at once if the rest of a majority has been running
+ * since the directory last heard it, otherwise after a timeout, which ends the whole wait. It never does so if the
+ * answers are <b>required</b>: by a setting, or because the directory is known to be a copy, or is new in a cluster
+ * that has begun.
  */
 final class Witnesses
 {
     /** The operator hears of a wait after this many intervals between introductions. Every start has a shorter one. */
     private static final int QUIET_INTERVALS = 5;
 
-    /** What a member has said since it knows this node's present life. */
+    /** What a member has said since it knows this node's current run id. */
     private static final class Answer
     {
-        /** Of its first sure answer. No earlier life of this node had a part in its later terms. */
+        /** The term of its first answer without doubt. No earlier run of this node had a part in its later terms. */
         long term;
         /** Whether it has answered without doubt of its own. Only then its last entry counts. */
         boolean isSure;
@@ -70,7 +72,7 @@ final class Witnesses
         }
     }
 
-    /** The directory may have lost terms and votes. The node waits for witnesses without a limit. */
+    /** The directory may have lost terms and votes. The node waits for the other voters without a limit. */
     void require()
     {
         isRequired = true;
@@ -134,7 +136,7 @@ final class Witnesses
     /**
      * Handles an introduction that was sent after this node's start.
      *
-     * @param hasKeptRunning whether the sender has the life that this directory knew before.
+     * @param hasKeptRunning whether the sender has the run id that this directory knew before.
      */
     void onAnswer(final int fromId, final Introduction said, final boolean hasKeptRunning)
     {
@@ -151,7 +153,7 @@ final class Witnesses
         }
     }
 
-    /** The leader has sent a read index. It confirms the leader only if it answers the open request of this life. */
+    /** The leader has sent a read index. It confirms the leader only if it answers the open request of this run. */
     void onReadIndex(final boolean isAnswer)
     {
         final Answer answer = answers.get(state.leaderId());
@@ -182,7 +184,7 @@ final class Witnesses
         }
         if (isTermKnown && HardStateStore.NO_VOTE == state.votedFor() && state.term() > 0 && state.term() == term())
         {
-            // This uses up the vote of the term, which an earlier life may have given.
+            // This uses up the vote of the term, which an earlier run may have given.
             state.vote(state.nodeId);
         }
         if (isTimedOut || state.isLeader() || (isWitnessed && isOwnLogComplete(false)))
@@ -229,7 +231,10 @@ final class Witnesses
         return haveAll;
     }
 
-    /** A voter in doubt may have been the only witness. So a known copy waits until that doubt has ended. */
+    /**
+     * A voter in doubt may have been the only one that knew what this node has lost. So a known copy waits until that
+     * doubt has ended.
+     */
     private boolean hasAnswered(final int position)
     {
         return null != answerOf(position) && (answerOf(position).isSure || !state.memory.isCopy());

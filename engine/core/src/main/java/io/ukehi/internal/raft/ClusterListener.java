@@ -1,8 +1,8 @@
 package io.ukehi.internal.raft;
 
 /**
- * Receives mistakes with members and clusters of which an operator must know, each once. Called on the duty-cycle
- * thread by the rules; must be quick.
+ * Is told of mistakes with members and clusters that an operator must know of, once for each mistake. The consensus
+ * algorithm calls it on the duty-cycle thread, so it must be quick.
  */
 public interface ClusterListener
 {

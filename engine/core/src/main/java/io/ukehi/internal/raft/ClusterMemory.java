@@ -9,7 +9,7 @@ public interface ClusterMemory
     /** Instead of an identity: a cluster of a version whose clusters had none. */
     long WITHOUT_IDENTITY = -1;
 
-    /** Remembers nothing, so clusters and lives are not distinguished. */
+    /** Remembers nothing, so clusters and runs are not distinguished. */
     ClusterMemory NONE = new ClusterMemory()
     {
     };
@@ -39,36 +39,36 @@ public interface ClusterMemory
     {
     }
 
-    /** Number of lives of this directory. The present one counts after {@link #beginRun}. */
+    /** Number of runs on this directory. The present one counts after {@link #beginRun}. */
     default long runNumber()
     {
         return 0;
     }
 
-    /** Begins another life, or gives the present one a new number. The number is higher than all before. */
+    /** Begins another run, or gives the present one a new number. The number is higher than all before. */
     default void beginRun(final long number, final long runId)
     {
     }
 
-    /** A life of this directory by its number; 0 if it is unknown. The latest ones are known. */
+    /** The id of a run on this directory, by the run's number; 0 if it is unknown. The latest ones are known. */
     default long ownRunId(final long number)
     {
         return 0;
     }
 
-    /** The latest known life of a member, 0 if there is none; see {@link Introduction#runId}. */
+    /** The latest known run id of a member, 0 if there is none; see {@link Introduction#runId}. */
     default long runIdOf(final int memberId)
     {
         return 0;
     }
 
-    /** The number of that life. */
+    /** The number of that run. */
     default long runNumberOf(final int memberId)
     {
         return 0;
     }
 
-    /** A member has begun another life. */
+    /** A member has begun another run. */
     default void runIdOf(final int memberId, final long runId, final long number)
     {
     }

@@ -14,11 +14,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * <b>Voters</b> elect leaders and make up quorums. A <b>joint</b> configuration (thesis 4.3) has two sets of them, the
  * old and the new one, and every decision needs a majority of each. <b>Learners</b> get the log and do not vote. Each
- * member has an <b>endpoint</b>, which the rules do not interpret, and the <b>id of its log</b>, drawn when its data
- * directory was created. A member that returns with another log has lost what it had acknowledged, and must not vote as
- * before. A log id of 0 is unknown; the leader adds it later. The first leader draws the <b>identity</b> of the
- * cluster, which never changes. The <b>state limit</b> is the greatest state that the members have agreed to hold.
- * The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state.
+ * member has an <b>endpoint</b>, which Raft does not interpret, and the <b>id of its log</b>, chosen at random when its
+ * data directory was created. A member that returns with another log has lost what it had acknowledged, and must not
+ * vote as before. A log id of 0 is unknown; the leader adds it later. The first leader chooses a random <b>identity</b>
+ * for the cluster, which never changes. The <b>state limit</b> is the greatest state that the members have agreed to
+ * hold. The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state.
  */
 public final class Configuration
 {
@@ -395,7 +395,7 @@ public final class Configuration
         return cluster.replyLimit;
     }
 
-    /** Version of the state machine's rules that is in force. */
+    /** The state machine version that is in force. */
     public int rulesVersion()
     {
         return cluster.rulesVersion;
@@ -413,7 +413,7 @@ public final class Configuration
         return withCluster(new Cluster(identity(), newStateLimit, rulesVersion(), timerLimit(), replyLimit()));
     }
 
-    /** The same members, with another version of the rules. */
+    /** The same members, with another state machine version. */
     public Configuration withRulesVersion(final int newRulesVersion)
     {
         return withCluster(new Cluster(identity(), stateLimit(), newRulesVersion, timerLimit(), replyLimit()));
@@ -426,15 +426,16 @@ public final class Configuration
     }
 
     /**
-     * The same members, with the rules and the limits of timers and replies under which another cluster has left its
-     * state. The new cluster applies commands before its leader has heard all members, and needs limits meanwhile.
+     * The same members, with the state machine version and the limits of timers and replies under which another cluster
+     * has left its state. The new cluster applies commands before its leader has heard all members, and needs limits
+     * meanwhile.
      */
     public Configuration succeeding(final Configuration earlier)
     {
         return withRulesVersion(earlier.rulesVersion()).withHeapLimits(earlier.timerLimit(), earlier.replyLimit());
     }
 
-    /** The same members, with the identity and agreements of another configuration. */
+    /** The same members, with the identity, limits and state machine version of another configuration. */
     public Configuration withClusterOf(final Configuration other)
     {
         return withCluster(other.cluster);

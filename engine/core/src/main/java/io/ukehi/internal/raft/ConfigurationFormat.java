@@ -23,12 +23,12 @@ import org.agrona.MutableDirectBuffer;
  *  | old, new, learners | int64 log id, uint8 flags, uint16 length, ASCII endpoint |
  *  +--------------------+----------------------------------------------------------+
  * </pre>
- * Little-endian; the ids of each set rise. A set of old voters that is not empty makes the configuration joint. Flag 1:
- * a learner that votes again when it is back.
+ * The field "rules" is the state machine version. Numbers are little-endian; the ids of each set rise. A set of old
+ * voters that is not empty makes the configuration joint. Flag 1: a learner that votes again when it is back.
  * <p>
  * A configuration is written in the oldest version that can hold it, so that older members read it. Version 4 has no
- * limits of timers and replies. Version 3 is version 4 with rules 0. Version 2 has neither identity nor state limit.
- * Version 1, which is only read, has no log ids and no flags either.
+ * limits of timers and replies. Version 3 is version 4 with state machine version 0. Version 2 has neither identity nor
+ * state limit. Version 1, which is only read, has no log ids and no flags either.
  */
 final class ConfigurationFormat
 {
@@ -47,7 +47,7 @@ final class ConfigurationFormat
     private static final int IDS_OFFSET_WITHOUT_IDENTITY = IDENTITY_OFFSET;
     private static final int FLAGS_OFFSET = Long.BYTES;
     private static final int ENDPOINT_OFFSET = FLAGS_OFFSET + Byte.BYTES;
-    /** But for the characters of the endpoint. */
+    /** Length of a member's record without the characters of its endpoint. */
     private static final int MEMBER_LENGTH = ENDPOINT_OFFSET + Short.BYTES;
     private static final int FLAG_DEMOTED = 1;
 

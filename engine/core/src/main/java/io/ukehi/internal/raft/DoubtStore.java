@@ -25,7 +25,7 @@ public interface DoubtStore
     };
 
     /**
-     * Highest index that this node may have acknowledged in an earlier life without holding it now,
+     * Highest index that this node may have acknowledged in an earlier run without holding it now,
      * {@link Long#MAX_VALUE} if any may be, {@link #NO_DOUBT} if none.
      */
     long doubtfulTo();

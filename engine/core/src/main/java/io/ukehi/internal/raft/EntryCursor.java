@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
  * <p>
  * A run is a contiguous range of bytes with complete frames and consecutive indexes. The cursor is before the first
  * entry until {@link #next()} is called. It is valid until it is filled again. A run from the log is also invalid after
- * an append, a cut or a purge, and a received run after the end of its buffer. Owned by the duty-cycle thread;
+ * an append, a truncation or a purge, and a received run after the end of its buffer. Owned by the duty-cycle thread;
  * allocates nothing.
  */
 public interface EntryCursor

@@ -6,31 +6,31 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A node's message about itself. It goes to each peer when that one can be reached, once a second, and in reply to an
  * outdated introduction. Reused: a receiver reads it during the call.
  * <p>
- * A <b>life</b> is one run of a node on its data directory. It has a random number, and counts the runs. Peers remember
- * the latest one, and so recognize an older copy of the directory.
+ * A <b>run</b> lasts from one start of a node on its data directory until it stops. It has a random <b>run id</b>, and
+ * a number that counts the runs. Peers remember the latest run, and so recognize an older copy of the directory.
  */
 public final class Introduction
 {
     /** Identity of the sender's cluster; 0 if it knows of none. */
     public long identity;
-    /** The sender's present life, not 0; 0 if it is of a version that has none. */
+    /** The sender's current run id, not 0; 0 if it is of a version that has none. */
     public long runId;
-    /** Number of lives of the sender's directory. */
+    /** Number of runs on the sender's directory. */
     public long runNumber;
-    /** The latest life of the receiver that the sender knows; 0 for none. */
+    /** The latest run id of the receiver that the sender knows; 0 for none. */
     public long knownRunId;
-    /** The number of that life. */
+    /** The number of that run. */
     public long knownRunNumber;
     /**
-     * A life of the sender that the receiver may know. It was on the sender's directory, or the sender is in doubt
+     * A run id of the sender that the receiver may know. It was on the sender's directory, or the sender is in doubt
      * about everything after it.
      */
     public long settledRunId;
-    /** Number of introductions that the sender has sent to the receiver in this life. */
+    /** Number of introductions that the sender has sent to the receiver in this run. */
     public long count;
-    /** The highest count that the sender has received from the receiver's known life. */
+    /** The highest count that the sender has received from the receiver's known run. */
     public long heardCount;
-    /** Of the sender's log; drawn when its data directory was made. Not 0. */
+    /** Id of the sender's log, chosen at random when its data directory was made. Not 0. */
     public long logId;
     /** The sender's wall clock, nanoseconds since the epoch. */
     public long epochNs;
@@ -52,9 +52,9 @@ public final class Introduction
     public long replyCapacity;
     /** Longest command that the sender accepts, in bytes; 0 if it does not say. */
     public int maxCommandLength;
-    /** Highest version of its rules that the sender's state machine knows. */
+    /** Highest state machine version that the sender supports. */
     public int rulesVersion;
-    /** Of the sender as a leader, 0 or more. */
+    /** The sender's priority as a leader, 0 or more. */
     public int priority;
     /** The sender's port for clients; 0 if it does not say. */
     public int clientPort;
@@ -70,7 +70,7 @@ public final class Introduction
     public long lastTerm;
     /** Whether the sender may have lost entries. */
     public boolean isDoubtful;
-    /** Whether {@link #knownRunId} began without committed entries that the life before had acknowledged. */
+    /** Whether {@link #knownRunId} began without committed entries that the run before had acknowledged. */
     public boolean isLogShort;
     /** Whether two nodes use the receiver's member id. Then the address is that of the other one. */
     public boolean isClaimed;

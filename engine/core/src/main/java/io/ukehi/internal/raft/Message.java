@@ -3,7 +3,7 @@ package io.ukehi.internal.raft;
 import org.agrona.DirectBuffer;
 
 /**
- * A message between the rules of two members. Each {@link Type} names the fields that it uses; the others have any
+ * A Raft message between two members. Each {@link Type} names the fields that it uses; the others have any
  * value. The sender reuses one instance and so does the receiver, so a message is only valid during the call.
  */
 public final class Message
@@ -32,7 +32,7 @@ public final class Message
          */
         ACK,
 
-        /** Shows that the leader lives: {@link #sequence} and {@link #commitIndex}. */
+        /** Shows that the leader is alive: {@link #sequence} and {@link #commitIndex}. */
         HEARTBEAT,
 
         /** Asks a follower to stand for election at once. */
@@ -81,7 +81,7 @@ public final class Message
     public Type type;
     /** The other member: the receiver of a message to send, the sender of one received. */
     public int peerId;
-    /** The sender's. */
+    /** The sender's term. */
     public long term;
     public VoteKind voteKind;
     public boolean isGranted;
@@ -98,7 +98,7 @@ public final class Message
     public AckKind ackKind;
     /** Highest heartbeat round of this leader in its term, 0 if none. */
     public long heartbeatSequence;
-    /** Of the process that sends acknowledgements or requests: drawn at each start. */
+    /** Run id of the process that sends acknowledgements or requests, chosen at random at each start. */
     public long runId;
     /** ACCEPTED: highest index acknowledged; 0 if the log is empty, -1 if the follower is in doubt. */
     public long matchIndex;

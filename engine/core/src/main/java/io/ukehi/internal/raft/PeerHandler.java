@@ -2,8 +2,8 @@ package io.ukehi.internal.raft;
 
 /**
  * Handles messages of peers: the counterpart of {@link PeerSender}. The caller has checked that a message is intact, of
- * this cluster and group, and addressed to this node. The rules check the sender, terms, indexes and entries. Any
- * message may be late, repeated, reordered or from an old term.
+ * this cluster and group, and addressed to this node. The consensus algorithm checks the sender, terms, indexes and
+ * entries. Any message may be late, repeated, reordered or from an old term.
  */
 public interface PeerHandler
 {
@@ -12,7 +12,7 @@ public interface PeerHandler
      *
      * @param fromId   sender of the message.
      * @param identity of the sender's cluster, 0 if it has none.
-     * @param runId     of the sender, 0 if it is of a version that has none.
+     * @param runId    of the sender, 0 if it is of a version that has none.
      */
     default boolean isAdmitted(final int fromId, final long identity, final long runId)
     {

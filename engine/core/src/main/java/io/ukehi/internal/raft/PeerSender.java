@@ -2,16 +2,16 @@ package io.ukehi.internal.raft;
 
 /**
  * Sends messages to peers. Called by the duty-cycle thread; never blocks. Both methods return whether the message was
- * passed to the network. False means that it was not sent and never will be (back-pressure, not connected); the rules
- * send again when it is due. A message that was passed on may still be lost, late, repeated or reordered.
+ * passed to the network. False means that it was not sent and never will be (back-pressure, not connected); Raft sends
+ * it again when it is due. A message that was passed on may still be lost, late, repeated or reordered.
  */
 public interface PeerSender
 {
     /**
-     * Sets the identity and life for all messages from now on.
+     * Sets the identity and run id for all messages from now on.
      *
      * @param identity of this node's cluster, 0 if it has none.
-     * @param runId     of this node, not 0.
+     * @param runId    of this node, not 0.
      */
     default void setSenderIds(final long identity, final long runId)
     {

@@ -1,6 +1,9 @@
 package io.ukehi.internal.raft;
 
-/** Receives events of the consensus rules that operators want to know. As {@link RaftListener}. */
+/**
+ * Receives events of the consensus algorithm that operators want to know of. It is called in the same way as
+ * {@link RaftListener}.
+ */
 public interface RaftEvents
 {
     /** The gravest reason of {@link #onRefused}: the cluster may have two histories. */
@@ -47,10 +50,10 @@ public interface RaftEvents
 
     /**
      * A message was dropped because it breaks a rule that no correct peer breaks: damaged frames, an append that would
-     * cut what is committed, two leaders of one term. Counted, reported, and without effect.
+     * truncate committed entries, two leaders of one term. The message has no effect; the node counts and reports it.
      *
      * @param fromId sender.
-     * @param reason constant text.
+     * @param reason a constant text, which is also a label value of the metric {@code ukehi_messages_refused_total}.
      */
     void onRefused(int fromId, String reason);
 

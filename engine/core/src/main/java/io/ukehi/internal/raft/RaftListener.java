@@ -3,8 +3,8 @@ package io.ukehi.internal.raft;
 import io.ukehi.raft.Role;
 
 /**
- * Receives what the user of the consensus rules must act on. Called on the duty-cycle thread by the rules; must be
- * quick.
+ * Receives the events that the user of the consensus algorithm must act on. The algorithm calls it on the duty-cycle
+ * thread, so it must be quick.
  */
 public interface RaftListener
 {

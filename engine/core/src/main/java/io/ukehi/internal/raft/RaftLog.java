@@ -3,11 +3,11 @@ package io.ukehi.internal.raft;
 import org.agrona.DirectBuffer;
 
 /**
- * The log for the consensus rules. The first entry ever has index 1. Index 0 with term 0 is before it.
+ * The log as the consensus algorithm sees it. The first entry ever has index 1. Index 0 with term 0 is before it.
  * <p>
- * An entry is appended first and becomes durable later: {@link #durableIndex()} tells how far. It never covers a new
- * entry because an earlier one with the same index was durable. All methods are called by the duty-cycle thread. A
- * storage error is thrown as an exception and ends the node: it is never retried.
+ * An entry is appended first and becomes durable later: {@link #durableIndex()} tells how far. That index never covers
+ * a new entry just because an earlier one with the same index was durable. All methods are called by the duty-cycle
+ * thread. A storage error is thrown as an exception and stops the node: it is never retried.
  */
 public interface RaftLog
 {
@@ -77,7 +77,7 @@ public interface RaftLog
      *
      * @param cursor standing on the entry that gets index {@code lastIndex() + 1}.
      * @return the last entry of the run that was appended, which may lie before its end if room ran out on the way, or
-     * if what damage had cut off behind it is part of the log again ({@link #lastIndex()} is higher then); or
+     * if what damage had cut off after it is part of the log again ({@link #lastIndex()} is higher then); or
      * {@link Refusal#BACK_PRESSURED}, {@link Refusal#STORAGE_FULL} or {@link Refusal#NOT_CONTIGUOUS}, where nothing was
      * appended.
      */
@@ -119,7 +119,7 @@ public interface RaftLog
     long purgeTo(long index);
 
     /**
-     * Replaces the whole log by a snapshot (Raft section 7): the log then is empty and begins behind it, and the next
+     * Replaces the whole log by a snapshot (Raft section 7): the log then is empty and begins after it, and the next
      * frame is chained to the snapshot's last one. On return that is durable. A crash on the way leaves the old log, a
      * prefix of it, or the new one.
      *

@@ -2,7 +2,7 @@ package io.ukehi.internal.raft;
 
 import org.agrona.DirectBuffer;
 
-/** Stores a received snapshot. A port of the rules. Duty-cycle thread. */
+/** The port through which Raft stores a received snapshot. Used on the duty-cycle thread. */
 public interface SnapshotSink
 {
     /** State of a snapshot that is being received. */
@@ -69,7 +69,7 @@ public interface SnapshotSink
     /**
      * Takes a chunk.
      *
-     * @return false if it is not the one wanted next, has no room, or is not sound.
+     * @return false if it is not the one wanted next, has no room, or is not valid.
      */
     boolean put(int chunk, DirectBuffer buffer, int offset, int length);
 

@@ -3,7 +3,7 @@ package io.ukehi.internal.raft;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** The snapshots that a leader sends. A port of the rules. Duty-cycle thread. */
+/** The port through which Raft reads the snapshots that a leader sends. Used on the duty-cycle thread. */
 public interface SnapshotSource
 {
     /** Opens the newest durable snapshot for one peer; null if there is none, or no room for a reader just now. */
@@ -30,7 +30,7 @@ public interface SnapshotSource
         /** Whether a chunk can be read without waiting for the disk. */
         boolean isReady(int chunk);
 
-        /** In which a chunk lies that is ready. */
+        /** The buffer that holds a chunk that is ready. */
         DirectBuffer buffer(int chunk);
 
         /** Where it begins. */

@@ -1,5 +1,5 @@
 /**
- * What the consensus rules and a node exchange: messages, the members, and the ports to the log, term and vote, peers
- * and snapshots.
+ * What the consensus algorithm and a node exchange: messages, the members, and the ports to the log, term and vote,
+ * peers and snapshots.
  */
 package io.ukehi.internal.raft;

@@ -9,7 +9,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * The state machine's records of the newest snapshot, from the first one on, for subscribers whose commands are no
- * longer in the log. The position is the index of the snapshot, and stays. A piece of data has any number of records:
+ * longer in the log. The position is the index of the snapshot, and does not advance. A piece of data has any number of
+ * records:
  * <pre>
  *   0        4
  *  +--------+-------- - -+
@@ -24,7 +25,7 @@ public final class BackupStream implements StreamSource
     public static final int LIMIT = 4;
 
     /** A subscriber that takes nothing for so long loses its place if another one wants it. */
-    static final long PATIENCE_NS = 5_000_000_000L;
+    static final long STALL_TIMEOUT_NS = 5_000_000_000L;
 
     private final Replica replica;
     private final ReadRate rate;
@@ -64,7 +65,7 @@ public final class BackupStream implements StreamSource
     {
         for (final StreamSubscription subscription : subscriptions)
         {
-            if (subscription.stalledNs() >= PATIENCE_NS)
+            if (subscription.stalledNs() >= STALL_TIMEOUT_NS)
             {
                 // The connection may have no room even for the end. The client then learns it when it asks.
                 subscription.isGone = true;
@@ -120,7 +121,7 @@ public final class BackupStream implements StreamSource
         }
         catch (final SnapshotException damaged)
         {
-            // The member lives without this snapshot. The subscriber asks another one.
+            // The member can continue without this snapshot. The subscriber asks another one.
             subscription.end(StreamCode.POSITION_GONE, 0);
             return false;
         }

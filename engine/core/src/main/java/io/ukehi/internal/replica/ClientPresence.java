@@ -4,7 +4,7 @@ package io.ukehi.internal.replica;
 @FunctionalInterface
 public interface ClientPresence
 {
-    /** Whether a client, by its session id, is connected. */
+    /** Whether a client, by its client id, is connected. */
     boolean isPresent(long clientId);
 
     /** Whether a client reads quickly, and a message to it waits for memory that other clients have. */

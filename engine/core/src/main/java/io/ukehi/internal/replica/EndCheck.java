@@ -3,12 +3,12 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.StreamCode;
 
 /**
- * A subscriber's position is beyond what this member has applied. Either the member is behind, which even a leader can
- * be, or the position is from another history. A read index (thesis 6.4) decides. Duty-cycle thread.
+ * Handles a subscriber whose position is beyond what this member has applied. Either the member is behind, which even a
+ * leader can be, or the position is from another history. A read index (thesis 6.4) decides. Duty-cycle thread.
  */
 final class EndCheck
 {
-    /** The first that was drawn for the subscription; 0 or less if none was. */
+    /** The first read-index ticket that was requested for the subscription; 0 or less if none was. */
     private long ticket;
 
     /** Whether the member has a state that belongs to its applied index. */
@@ -30,9 +30,9 @@ final class EndCheck
         }
         else if (subscription.isJustAsked && replica.raft().leaderId() > 0)
         {
-            // Again with each request of the client, because a ticket may be lost.
-            final long drawn = replica.raft().askReadIndex();
-            ticket = ticket > 0 ? ticket : drawn;
+            // Asks again with each request of the client, because a ticket may be lost.
+            final long newTicket = replica.raft().askReadIndex();
+            ticket = ticket > 0 ? ticket : newTicket;
         }
     }
 }

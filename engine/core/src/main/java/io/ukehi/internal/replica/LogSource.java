@@ -19,10 +19,9 @@ import org.agrona.ExpandableArrayBuffer;
  * The commands that this member has applied, each once, in the order of the log. A position is an index; 0 means the
  * next command that is applied.
  * <p>
- * A subscriber that has all gets new commands in the cycle in which they are applied. One that is behind reads older
- * entries, as a follower does that is behind, but all such subscribers together only at a limited rate, so that the
- * member has time for its work. Duty-cycle thread; allocates when a client subscribes, and for a command that is longer
- * than all before.
+ * A subscriber that has caught up gets new commands in the cycle in which they are applied. One that is behind reads
+ * older entries, as a lagging follower does. All such subscribers share a limited rate, so that the member has time for
+ * its work. Duty-cycle thread; allocates when a client subscribes, and for a command that is longer than all before.
  */
 public final class LogSource implements StreamSource
 {
@@ -50,7 +49,7 @@ public final class LogSource implements StreamSource
     {
         final EntryCursor cursor;
         final EndCheck end = new EndCheck();
-        /** Whether it had all when it was polled last. */
+        /** Whether the subscriber had caught up when it was polled last. */
         boolean isLive;
         /** Entries that the subscriber may read even if the rate is used up. */
         long share;

@@ -8,7 +8,8 @@ import java.util.PriorityQueue;
 import org.agrona.BitUtil;
 
 /**
- * The open commands of this replica, by index and term. Each ends exactly once: committed, superseded or abandoned.
+ * The commands that this replica has in flight, by index and term. Each ends exactly once: committed, superseded or
+ * abandoned.
  * <p>
  * Removing an entry from the log does not end its command, because another member may have the entry, and it may still
  * be committed. Only a committed entry decides: one at the same index, or an earlier one of a later term, because terms

@@ -21,7 +21,7 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * The open queries, until the state that can answer them is reached. They add no entries to the log.
+ * Holds queries until the state is new enough to answer them. Queries add no entries to the log.
  * <p>
  * A query that needs the commit index (thesis 6.4) gets a ticket and waits in a ring, ordered by ticket. A
  * <b>verdict</b> decides about all tickets up to one: confirmed at an index, which must be applied before the answer;

@@ -124,7 +124,7 @@ final class RecordReader
         final int length = buffer.getInt(offset, LITTLE_ENDIAN);
         if (length < 0 || length > SnapshotWriter.MAX_RECORD_LENGTH)
         {
-            throw damage("a record of " + length + " bytes cannot be");
+            throw damage("a record has the invalid length " + length);
         }
         return length;
     }

@@ -35,7 +35,7 @@ import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
 
 /**
- * One member of a group without threads, clocks and network: the consensus rules, the log, and the state machine. A
+ * One member of a group without threads, clocks and network: the consensus algorithm, the log, and the state machine. A
  * node runs one with real parts; the simulator runs many with simulated ones.
  * <p>
  * A replica first <b>replays</b> its log: it applies the entries that are known to be committed before it takes part.
@@ -69,7 +69,7 @@ public final class Replica
     private boolean isStarted;
 
     /**
-     * @param config       of the rules. The log is replayed up to its initial commit index.
+     * @param config       the settings of Raft. The log is replayed up to their initial commit index.
      * @param log          recovered.
      * @param hardState    recovered.
      * @param doubts       record of entries that the log may lack.
@@ -111,8 +111,8 @@ public final class Replica
 
     /**
      * Adds snapshots. The replica loads the newest one and takes others. Call this before {@link #start()}. The log
-     * must continue the newest snapshot ({@link SnapshotStart#reconcile}), and the initial commit index of the rules
-     * must not be lower than that of the snapshot.
+     * must continue the newest snapshot ({@link SnapshotStart#reconcile}), and the initial commit index of Raft must
+     * not be lower than that of the snapshot.
      *
      * @param store  whose helper runs on another thread.
      * @param policy when to take one, and how much log to keep.
@@ -126,7 +126,7 @@ public final class Replica
         return this;
     }
 
-    /** Passes the directory's record of its cluster to the rules; see {@link Raft#cluster}. Before {@link #start()}. */
+    /** Passes the directory's record of its cluster to Raft; see {@link Raft#cluster}. Before {@link #start()}. */
     public Replica cluster(final ClusterMemory memory, final ClusterListener operator)
     {
         Invariant.check(!isStarted, "a replica knows its cluster before it starts");
@@ -318,7 +318,7 @@ public final class Replica
         final int applied = applier.apply(replayTo, applyLimit);
         if (applier.isWaitingForRepair())
         {
-            // The entry was sound during recovery, and no peer can repair it yet. The next start acts by the corruption
+            // The entry was valid during recovery, and no peer can repair it yet. The next start acts by the corruption
             // policy.
             throw new IllegalStateException("entry " + log.damagedIndex() + " of the log is damaged");
         }
@@ -436,7 +436,7 @@ public final class Replica
         return isRecovering;
     }
 
-    /** The consensus rules. Callers may only read them or ask them to hand over leadership. */
+    /** The consensus algorithm. */
     public Raft raft()
     {
         return raft;
@@ -515,7 +515,7 @@ public final class Replica
         return pending.size();
     }
 
-    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was drawn. */
+    /** The state includes all that was committed before this ticket of {@link Raft#askReadIndex} was issued. */
     long confirmedTicket()
     {
         return reads.confirmedTicket;

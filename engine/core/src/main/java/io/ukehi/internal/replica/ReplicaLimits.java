@@ -22,10 +22,10 @@ public record ReplicaLimits(
     /** Entries applied in one cycle. */
     public static final int APPLY_LIMIT_DEFAULT = 1024;
 
-    /** Commands under way at most. */
+    /** Default of the maximum number of commands in flight. */
     public static final int PENDING_LIMIT_DEFAULT = 64 * 1024;
 
-    /** Bytes of commands under way at most. */
+    /** Default of the maximum bytes of commands in flight. */
     public static final int PENDING_LENGTH_DEFAULT = 64 * 1024 * 1024;
 
     /** Bytes of queries that wait. */

@@ -16,9 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Manages a replica's snapshots. It decides when to take one, writes the frozen state slice by slice while the replica
- * continues, gives up the log below a durable one, and loads one at the start.
+ * continues, purges the log below a durable one, and loads one at the start.
  * <p>
- * Two rules keep it safe. It gives up the log only below a durable snapshot. It restores a state only together with
+ * Two rules keep it safe. It purges the log only below a durable snapshot. It restores a state only together with
  * index, term, token and time from the same manifest.
  * <p>
  * Duty-cycle thread. A cycle without a snapshot costs a few comparisons and allocates nothing.
@@ -67,7 +67,7 @@ final class ReplicaSnapshots
     /** Bytes up to the end of the state machine's records, rounded up to a slice; 0 before the first snapshot. */
     private long taskLength;
 
-    /** Sends and receives snapshots for the rules. */
+    /** Sends and receives snapshots for Raft. */
     final SnapshotExchange exchange;
 
     /** Null unless the state is being replaced. */
@@ -395,7 +395,7 @@ final class ReplicaSnapshots
         return 0 == snapshot.stateDigest() ? snapshot.contentCrc() : snapshot.stateDigest();
     }
 
-    /** Gives up the log below the newest snapshot, except entries for followers that are behind. */
+    /** Purges the log below the newest snapshot, except entries for followers that are behind. */
     private void purge(final Raft raft)
     {
         final long behind = store.newest().index() + 1;

@@ -37,7 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SessionGate
 {
-    /** Nothing to do: the listener has received the reply, or will receive it because the command is under way. */
+    /** Nothing to do: the listener has received the reply, or will receive it because the command is in flight. */
     public static final long DONE = 0;
 
     private static final long KEEP_ALIVE_INTERVAL_NS = Sessions.MAX_STEP_NS / 2;
@@ -433,7 +433,7 @@ public final class SessionGate
         for (int i = 0; i < sessions.count(); i++)
         {
             final SessionState session = sessions.at(i);
-            // The entry counts as a sign of life.
+            // The entry counts as a keep-alive.
             proposed += clients.isPresent(session.clientId()) ? release(session) : 0;
             if (session.isClosed())
             {
@@ -470,7 +470,7 @@ public final class SessionGate
         return raft.propose(EntryType.SESSION_KEEP_ALIVE, entry, 0, length) > 0 ? 1 : 0;
     }
 
-    /** Number of repeated commands since the start. They were answered again, or were still under way. */
+    /** Number of repeated commands since the start. They were answered again, or were still in flight. */
     public long repeatCount()
     {
         return repeatCount;

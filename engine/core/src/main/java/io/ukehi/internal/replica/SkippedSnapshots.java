@@ -1,10 +1,13 @@
 package io.ukehi.internal.replica;
 
-/** Counts due snapshots that a leader skips. One by length or time stays due, and counts again after as much again. */
+/**
+ * Counts the due snapshots that a leader skips. A snapshot that is due by length or time stays due. It counts as
+ * skipped once for each further interval.
+ */
 final class SkippedSnapshots
 {
     private final SnapshotPolicy policy;
-    /** Since the last snapshot. */
+    /** Number of snapshots skipped since the last one was taken. */
     int count;
     private long lastIndex;
     private long lastBytes;

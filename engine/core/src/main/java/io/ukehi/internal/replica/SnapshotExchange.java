@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Connects the snapshot store to the consensus rules: sends chunks as they are stored, and stores received ones.
+ * Connects the snapshot store to the consensus algorithm: sends chunks as they are stored, and stores received ones.
  * Duty-cycle thread.
  */
 final class SnapshotExchange implements SnapshotSource, SnapshotSink

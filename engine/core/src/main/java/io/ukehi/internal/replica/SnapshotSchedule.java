@@ -32,7 +32,7 @@ final class SnapshotSchedule
     private static final double TURN_FACTOR = 1.4;
 
     /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
-    private static final int PATIENCE = 20;
+    private static final int COMMIT_TIMEOUTS = 20;
     private static final long MIN_RETRY_NS = SECOND_NS / 10;
     private static final DirectBuffer NO_SESSIONS = new UnsafeBuffer(new byte[0]);
 
@@ -46,8 +46,8 @@ final class SnapshotSchedule
     private long lastBytes;
     /** Grows with each attempt to replace a damaged snapshot, since the disk may be full. */
     private long retryNs;
-    /** When this member was last no leader with a damaged snapshot. */
-    private long soundNs;
+    /** Since when this member has been a leader with a damaged snapshot; the time of the last check otherwise. */
+    private long damagedSinceNs;
 
     /** @param isSkippedByLeader tells whether a leader skips snapshots of a length. */
     SnapshotSchedule(final SnapshotPolicy policy, final int memberId, final LongPredicate isSkippedByLeader)
@@ -107,19 +107,19 @@ final class SnapshotSchedule
         if (!store.isNewestDamaged())
         {
             retryNs = 0;
-            soundNs = nowNs;
+            damagedSinceNs = nowNs;
             return false;
         }
         if (log.lastIndex() == store.newest().index())
         {
             raft.propose(EntryType.SESSION_KEEP_ALIVE, NO_SESSIONS, 0, 0);
         }
-        soundNs = Role.LEADER == raft.role() ? soundNs : nowNs;
-        final boolean isStuck = nowNs - soundNs > PATIENCE * raft.longestTimeoutNs();
+        damagedSinceNs = Role.LEADER == raft.role() ? damagedSinceNs : nowNs;
+        final boolean isStuck = nowNs - damagedSinceNs > COMMIT_TIMEOUTS * raft.longestTimeoutNs();
         final boolean isDue = (index > store.newest().index() || isStuck) && nowNs - lastNs >= retryNs;
         if (isDue && retryNs > 0 && !isRequested)
         {
-            // An attempt has failed. Another leader may have a sound snapshot for those who wait.
+            // An attempt has failed. Another leader may have a valid snapshot for those who wait.
             raft.transferLeadership();
         }
         isRequested |= isDue;

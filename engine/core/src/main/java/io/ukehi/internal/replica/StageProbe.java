@@ -6,9 +6,9 @@ import io.ukehi.internal.timing.Stage;
 import io.ukehi.raft.Role;
 
 /**
- * Marks the stages that entries reach through messages of peers. The rules have no clock, so this class compares their
- * state after a message: {@link Stage#FOLLOWER_APPEND} shows at the end of a follower's log, {@link Stage#ACK} in the
- * leader's progress of each peer. Exists only if stages are marked. Duty-cycle thread.
+ * Marks the stages that entries reach through messages of peers. The consensus algorithm has no clock, so this class
+ * compares its state after a message: {@link Stage#FOLLOWER_APPEND} shows at the end of a follower's log,
+ * {@link Stage#ACK} in the leader's progress of each peer. Exists only if stages are marked. Duty-cycle thread.
  */
 public final class StageProbe
 {

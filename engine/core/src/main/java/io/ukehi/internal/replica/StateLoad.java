@@ -22,7 +22,7 @@ final class StateLoad
     private final SnapshotLoader loader;
     private final SnapshotLoader pushes;
     private final RecordReader reader;
-    /** A buffer that grows would need a multiple of their memory. */
+    /** The table of sessions in pieces, because a growing buffer would need a multiple of its memory. */
     private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
     private int sessionsLength;
 
@@ -31,7 +31,7 @@ final class StateLoad
         this.applier = applier;
         this.input = input;
         this.agreed = Configuration.decode(input.manifest().members());
-        // First, because the state machine may write other records by other rules.
+        // The state machine version comes first, because the format of the records may depend on it.
         applier.appliedLimits().applyRulesVersion(agreed, input.manifest().index());
         this.loader = applier.load();
         this.pushes = applier.pushes().load();
@@ -108,7 +108,7 @@ final class StateLoad
         if (loaded.stateDigest() != applier.stateDigest())
         {
             throw new SnapshotException("the snapshot at index " + loaded.index() + " has digest " +
-                loaded.stateDigest() + ", the state made from it " + applier.stateDigest());
+                loaded.stateDigest() + ", but the state that was loaded from it has digest " + applier.stateDigest());
         }
         return loaded;
     }

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Reads the state machine's records of a snapshot for a subscriber, chunk by chunk, each record behind its length. It
+ * Reads the state machine's records of a snapshot for a subscriber, chunk by chunk, each record after its length. It
  * leaves out the clients' sessions. The snapshot stays until this is closed. Duty-cycle thread.
  */
 final class StateRecords implements AutoCloseable

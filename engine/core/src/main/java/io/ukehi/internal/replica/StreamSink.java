@@ -3,7 +3,7 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.StreamCode;
 import org.agrona.DirectBuffer;
 
-/** The way to the clients. */
+/** Sends the data of subscriptions to the clients. */
 public interface StreamSink
 {
     /** The message is on its way. */

@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes the leader append an entry when a timer is due. The entry alone decides which timers fire, on every member in
- * the same way. So an entry too many, as when the leader changes, does nothing.
+ * the same way. So a superfluous entry, for example after a change of leader, has no effect.
  * <p>
  * The leader waits until it has applied one such entry before it appends the next, and until it has applied the first
  * entry of its term. Until then its timers may be those of an earlier state. Duty-cycle thread; allocates nothing.

@@ -25,7 +25,7 @@ public final class AppliedLimits
         }
     }
 
-    /** Highest version of its rules that the state machine knows. */
+    /** Highest state machine version that this member supports. */
     public int knownRulesVersion()
     {
         return knownRulesVersion;
@@ -39,7 +39,7 @@ public final class AppliedLimits
     }
 
     /**
-     * Puts a version of the rules in force, if that has changed.
+     * Puts a state machine version in force, if that has changed.
      *
      * @param agreed from an entry or a snapshot.
      * @param index  of the entry or snapshot.

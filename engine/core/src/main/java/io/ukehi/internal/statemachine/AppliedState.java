@@ -108,7 +108,8 @@ final class AppliedState
 
     /**
      * Returns whether the state machine has answered. A query changes nothing, so the state stays usable after any
-     * failure. Errors are no exception: one query can exhaust the stack, or ask for an array that no heap holds.
+     * failure. This includes any {@link Error}: one query can exhaust the stack, or ask for an array that no heap
+     * holds.
      */
     boolean query(final DirectBuffer buffer, final int offset, final int length)
     {

@@ -53,7 +53,7 @@ public final class CommandApplier
 
     /**
      * Bytes of the log that are checked before they are applied. Nothing is copied; the limit keeps them in the
-     * processor's cache.
+     * CPU's cache.
      */
     private static final int MAX_RUN_LENGTH = 1024 * 1024;
 
@@ -178,7 +178,7 @@ public final class CommandApplier
      * @return number of applied entries, no-ops included.
      * @throws StateMachineException     if the state machine threw.
      * @throws UnknownEntryTypeException if an entry's type is unknown.
-     * @throws UnknownRulesException     if the state machine does not know the rules of the next entries.
+     * @throws UnknownRulesException     if the state machine does not support the version of the next entries.
      */
     public int apply(final long commitIndex, final int maxEntries)
     {

@@ -19,21 +19,21 @@ public final class QueryFailure
      */
     public static final int MAX_LENGTH = 512;
 
-    private static final byte[] CUT = "...".getBytes(UTF_8);
+    private static final byte[] ELLIPSIS = "...".getBytes(UTF_8);
 
     private QueryFailure()
     {
     }
 
-    /** Describes what the state machine threw. A text that is too long is cut between two characters. */
+    /** Describes what the state machine threw. A text that is too long is truncated between two characters. */
     public static byte[] encode(final Throwable thrown)
     {
-        final ByteBuffer bytes = ByteBuffer.allocate(MAX_LENGTH).limit(MAX_LENGTH - CUT.length);
+        final ByteBuffer bytes = ByteBuffer.allocate(MAX_LENGTH).limit(MAX_LENGTH - ELLIPSIS.length);
         final boolean isCut = UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE)
             .encode(CharBuffer.wrap(textOf(thrown)), bytes, true).isOverflow();
         if (isCut)
         {
-            bytes.limit(MAX_LENGTH).put(CUT);
+            bytes.limit(MAX_LENGTH).put(ELLIPSIS);
         }
         return Arrays.copyOf(bytes.array(), bytes.position());
     }

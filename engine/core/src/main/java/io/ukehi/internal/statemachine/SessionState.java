@@ -127,7 +127,7 @@ public final class SessionState
     {
         final long first = Math.max(clientFirstUnanswered, firstUnanswered);
         final long room = replyBytesLimit - expectedBytes;
-        // The sum of all is known. That from one on is in its record, which the processor's cache may no longer have.
+        // The total is at hand. The sum from one reply on needs its record, which may have left the CPU's cache.
         return sequence - first < replyLimit && (replies.bytes() < room || replies.bytesFrom(first) < room);
     }
 

@@ -20,7 +20,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>
  * <b>Session time.</b> A session expires after its timeout without an entry of it. The time comes from the entries, not
  * from a machine's clock: session time advances with cluster time from entry to entry, by at most {@link #MAX_STEP_NS},
- * and not at all from one term to the next. The first entry of a term counts as a sign of life of every session. So
+ * and not at all from one term to the next. The first entry of a term counts as a keep-alive for every session. So
  * neither a leader with a wrong clock nor a long election ends a session early. It may expire late; the leader writes
  * entries that advance the time ({@code SESSION_KEEP_ALIVE}).
  * <p>
@@ -103,7 +103,7 @@ public final class Sessions
         return byClientId.get(clientId);
     }
 
-    /** Session time since the last sign of life of a session, in nanoseconds. */
+    /** Session time since a session's last entry or keep-alive, in nanoseconds. */
     public long silenceNs(final SessionState session)
     {
         return timeNs - session.lastActiveNs;
@@ -207,7 +207,7 @@ public final class Sessions
         return session;
     }
 
-    /** Records a sign of life of a session, and returns it; null if there is none. */
+    /** Records activity of a session, and returns it; null if there is none. */
     SessionState touch(final long sessionId)
     {
         final SessionState session = get(sessionId);

@@ -9,12 +9,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Which commands of the log were committed but not applied: a client sent them again to the next leader, an earlier one
- * was missing, or their session had ended. There are few of them. Subscribers of the log do not
- * get them.
+ * Records which commands of the log were committed but not applied: a client sent them again to the next leader, an
+ * earlier one was missing, or their session had ended. There are few of them. Subscribers of the log do not get them.
  * <p>
- * The list is complete from an index on, so entries before that cannot be told apart. If it is full, it forgets the
- * lowest indexes. Duty-cycle thread.
+ * The list is complete from an index on, so nothing is known about the entries before that. If it is full, it forgets
+ * the lowest indexes. Duty-cycle thread.
  */
 public final class UnappliedCommands
 {

@@ -90,7 +90,7 @@ class BootstrapTest
         assertEquals(IDENTITY, memory.identity());
     }
 
-    /** Else this leader could be lost behind its first entry, and leave one of the other two in doubt. */
+    /** Else this leader could be lost after its first entry, and leave one of the other two in doubt. */
     @Test
     void shouldWriteTheFirstEntryOnceNobodyIsInDoubt()
     {

@@ -155,7 +155,7 @@ class ClusterLimitsTest
     }
 
     @Test
-    void shouldRaiseTheRulesWhenAllMembersKnowThemAndNeverLowerThem()
+    void shouldRaiseTheVersionWhenAllMembersKnowItAndNeverLowerIt()
     {
         solo.config.rulesVersion = 5;
         lead(500);

@@ -31,14 +31,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Protocol-aware recovery (FAST '18): node 1 of three has lost what it may have acknowledged; mostly leader 2. */
 class DoubtTest
 {
-    private static final long INCARNATION = 77;
+    private static final long RUN_ID = 77;
 
     private final SoloRaft solo = new SoloRaft(3);
 
     private SoloRaft inDoubtTo(final long index)
     {
         solo.doubt.raiseTo(index);
-        solo.config.runId = INCARNATION;
+        solo.config.runId = RUN_ID;
         return solo.holding(1, 1).stored(3, 0).start();
     }
 
@@ -133,7 +133,7 @@ class DoubtTest
 
     // ---- acknowledgements
 
-    /** It takes in and applies what its leader sends, and says that it lives; it vouches for nothing. */
+    /** It takes in and applies what its leader sends, and says that it is alive; it acknowledges nothing. */
     @Test
     void shouldFollowAndVouchForNothingWhenInDoubt()
     {
@@ -145,7 +145,7 @@ class DoubtTest
         assertEquals(3, solo.raft.commitIndex());
         assertEquals(4, solo.log.durableIndex());
         assertEquals(
-            new PeerMessage.Ack(1, 2, AckKind.ACCEPTED, 3, 7, 8, INCARNATION, Doubt.NOTHING, 4, 0, 0),
+            new PeerMessage.Ack(1, 2, AckKind.ACCEPTED, 3, 7, 8, RUN_ID, Doubt.NOTHING, 4, 0, 0),
             solo.sender.last(PeerMessage.Ack.class));
     }
 
@@ -206,13 +206,13 @@ class DoubtTest
         solo.raft.step(heartbeat(2, 3, 1, 0));
         solo.cycle();
         solo.cycle();
-        final PeerMessage.RepairRequest question = new PeerMessage.RepairRequest(1, 2, 3, INCARNATION, 0, 0);
+        final PeerMessage.RepairRequest question = new PeerMessage.RepairRequest(1, 2, 3, RUN_ID, 0, 0);
         assertEquals(List.of(question), solo.sender.sent(PeerMessage.RepairRequest.class));
 
         solo.pass(SoloRaft.HEARTBEAT_NS);
         assertEquals(List.of(question, question), solo.sender.sent(PeerMessage.RepairRequest.class));
 
-        leaderSays(2, 3, INCARNATION, 9);
+        leaderSays(2, 3, RUN_ID, 9);
         solo.pass(SoloRaft.HEARTBEAT_NS);
         assertEquals(2, solo.sender.sent(PeerMessage.RepairRequest.class).size());
         assertEquals(9, solo.raft.doubtfulTo());
@@ -224,14 +224,14 @@ class DoubtTest
     {
         inDoubtTo(Long.MAX_VALUE);
         solo.raft.step(heartbeat(2, 3, 1, 0));
-        leaderSays(2, 3, INCARNATION, 9);
+        leaderSays(2, 3, RUN_ID, 9);
         solo.append(3, 4, 1, 2, 0, 1, 1, 4);
         solo.cycle();
         assertEquals(
-            new PeerMessage.RepairRequest(1, 3, 4, INCARNATION, 0, 0),
+            new PeerMessage.RepairRequest(1, 3, 4, RUN_ID, 0, 0),
             solo.sender.last(PeerMessage.RepairRequest.class));
 
-        leaderSays(3, 4, INCARNATION, 3);
+        leaderSays(3, 4, RUN_ID, 3);
         solo.cycle();
         assertEquals(3, vouched());
     }
@@ -241,7 +241,7 @@ class DoubtTest
     {
         inDoubtTo(Long.MAX_VALUE);
         solo.append(2, 3, 1, 2, 0, 1, 1, 3);
-        leaderSays(2, 3, INCARNATION, 4);
+        leaderSays(2, 3, RUN_ID, 4);
         solo.cycle();
         assertEquals(Doubt.NOTHING, vouched());
         assertEquals(Long.MAX_VALUE, solo.doubt.doubtfulTo(), "nothing is stored before it is over");
@@ -256,24 +256,24 @@ class DoubtTest
     {
         inDoubtTo(5);
         solo.raft.step(heartbeat(2, 3, 1, 0));
-        leaderSays(2, 3, INCARNATION, 1000);
+        leaderSays(2, 3, RUN_ID, 1000);
         assertEquals(5, solo.raft.doubtfulTo());
     }
 
-    /** Of an earlier life, of another term, of somebody else, or of a node that does not lead. */
+    /** Of an earlier run, of another term, of somebody else, or of a node that does not lead. */
     @Test
     void shouldTakeNobodyElsesWord()
     {
         inDoubtTo(Long.MAX_VALUE);
-        leaderSays(2, 3, INCARNATION, 1);
+        leaderSays(2, 3, RUN_ID, 1);
         solo.raft.step(heartbeat(2, 3, 1, 0));
-        leaderSays(2, 3, INCARNATION - 1, 1);
-        leaderSays(2, 2, INCARNATION, 1);
-        leaderSays(2, 4, INCARNATION, 1);
-        leaderSays(3, 3, INCARNATION, 1);
-        leaderSays(2, 3, INCARNATION, 0);
-        leaderSays(2, 3, INCARNATION, -1);
-        leaderSays(2, -1, INCARNATION, 1);
+        leaderSays(2, 3, RUN_ID - 1, 1);
+        leaderSays(2, 2, RUN_ID, 1);
+        leaderSays(2, 4, RUN_ID, 1);
+        leaderSays(3, 3, RUN_ID, 1);
+        leaderSays(2, 3, RUN_ID, 0);
+        leaderSays(2, 3, RUN_ID, -1);
+        leaderSays(2, -1, RUN_ID, 1);
         solo.cycle();
         assertEquals(Long.MAX_VALUE, solo.raft.doubtfulTo());
     }
@@ -283,7 +283,7 @@ class DoubtTest
     private SoloRaft inANewDirectory()
     {
         solo.doubt.raiseNew();
-        solo.config.runId = INCARNATION;
+        solo.config.runId = RUN_ID;
         return solo.start();
     }
 
@@ -295,7 +295,7 @@ class DoubtTest
         solo.cycle();
         assertEquals(Doubt.NOTHING, vouched());
 
-        leaderSays(2, 1, INCARNATION, 0);
+        leaderSays(2, 1, RUN_ID, 0);
         solo.append(2, 1, 2, 0, 0);
         solo.cycle();
 
@@ -327,7 +327,7 @@ class DoubtTest
     {
         inANewDirectory();
         solo.append(2, 1, 1, 0, 0, 1);
-        leaderSays(2, 1, INCARNATION, 0);
+        leaderSays(2, 1, RUN_ID, 0);
         solo.cycle();
         assertEquals(Long.MAX_VALUE, solo.raft.doubtfulTo());
     }
@@ -337,9 +337,9 @@ class DoubtTest
     void shouldStayInDoubtWhenTheLeaderHasNothingButItsDirectoryIsNotNew()
     {
         solo.doubt.raiseTo(5);
-        solo.config.runId = INCARNATION;
+        solo.config.runId = RUN_ID;
         solo.start().raft.step(heartbeat(2, 1, 1, 0));
-        leaderSays(2, 1, INCARNATION, 0);
+        leaderSays(2, 1, RUN_ID, 0);
         assertEquals(5, solo.raft.doubtfulTo());
     }
 
@@ -363,7 +363,7 @@ class DoubtTest
         assertEquals(List.of(1L), leader.terms());
     }
 
-    /** What an earlier life of the peer has vouched for says nothing of this one. */
+    /** What an earlier run of the peer has acknowledged says nothing of this one. */
     @Test
     void shouldNotWriteTheFirstEntryWhenWhoVouchedHasBegunAnew()
     {

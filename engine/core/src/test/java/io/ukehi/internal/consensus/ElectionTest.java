@@ -44,7 +44,7 @@ class ElectionTest
         assertTrue(solo.sender.sent().isEmpty());
     }
 
-    /** Section 5.2: election timeouts are random, from a fixed interval; drawn once each time the timer is reset. */
+    /** Section 5.2: election timeouts are random, from a fixed interval; chosen once each time the timer is reset. */
     @Test
     void shouldTimeOutWithinTheIntervalWhenNobodyLeads()
     {
@@ -383,7 +383,7 @@ class ElectionTest
     }
 
     @Test
-    void shouldNotBeLoyalWhenItOnlyKnowsThatATermHasBegun()
+    void shouldHaveNoRecentLeaderWhenItOnlyKnowsThatATermHasBegun()
     {
         final SoloRaft solo = new SoloRaft(3).stored(2, 0).start();
         solo.raft.step(heartbeat(2, 2, 1, 0));

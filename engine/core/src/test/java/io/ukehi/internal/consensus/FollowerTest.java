@@ -75,7 +75,7 @@ class FollowerTest
         "'1 2 2 2 2', '1 2 3', 1, '1 2 3', 3",
         "'1 2 2 2 2', '1 2', 0, '1 2 2 2 2', 2",
         "'1 2 2 2 2', '1 2 2', 1, '1 2 2 2 2', 3"})
-    void shouldCutOnlyWhatDiffersAndAppendWhatIsMissing(
+    void shouldTruncateOnlyWhatDiffersAndAppendWhatIsMissing(
         final String own, final String leaderLog, final int prevIndex, final String expected, final long vouched)
     {
         final SoloRaft solo = new SoloRaft(3).holding(longs(own)).stored(5, 0).start();
@@ -102,7 +102,7 @@ class FollowerTest
         solo.cycle();
 
         assertEquals(4, solo.log.lastIndex());
-        assertEquals(0, solo.log.cutCount());
+        assertEquals(0, solo.log.truncationCount());
         assertEquals(4, solo.sender.last(PeerMessage.Ack.class).matchIndex());
         assertEquals(2, solo.sender.last(PeerMessage.Ack.class).sequence());
     }
@@ -389,7 +389,7 @@ class FollowerTest
     }
 
     @Test
-    void shouldNeverCutWhatIsCommitted()
+    void shouldNeverTruncateWhatIsCommitted()
     {
         final SoloRaft solo = new SoloRaft(3).start();
         solo.append(2, 1, 1, 0, 2, 1, 1, 1);
@@ -403,7 +403,7 @@ class FollowerTest
 
     /** What this term's leader has shown to be in its log stays there as long as it leads (Leader Append-Only). */
     @Test
-    void shouldNeverCutWhatTheLeaderOfTheTermHasShownToBeItsOwn()
+    void shouldNeverTruncateWhatTheLeaderOfTheTermHasShownToBeItsOwn()
     {
         final SoloRaft solo = new SoloRaft(3).holding(1, 1, 1).stored(3, 0).start();
         solo.append(2, 3, 1, 3, 0, 1, 1, 1);

@@ -19,7 +19,7 @@ class MembershipTest
     private static final Configuration FOUR_FIVE = Configuration.of(new int[]{4, 5}, new int[]{6}, Map.of());
 
     @Test
-    void shouldPutAConfigurationInForceWhenItIsAppendedAndTakeItBackWhenItIsCut()
+    void shouldPutAConfigurationInForceWhenItIsAppendedAndTakeItBackWhenItIsTruncated()
     {
         final Membership membership = new Membership(1, Configuration.NO_LOG, THREE, 0);
         assertEquals(0, membership.index());
@@ -27,12 +27,12 @@ class MembershipTest
         membership.onAppended(12, FOUR_FIVE);
         assertEquals(12, membership.index());
         assertFalse(membership.isSelfVoter());
-        assertFalse(membership.onCut(13));
-        assertTrue(membership.onCut(12));
+        assertFalse(membership.onTruncated(13));
+        assertTrue(membership.onTruncated(12));
         assertTrue(membership.current().isJoint());
         assertTrue(membership.isSelfVoter());
         assertSame(THREE, membership.at(9));
-        assertTrue(membership.onCut(5));
+        assertTrue(membership.onTruncated(5));
         assertSame(THREE, membership.current());
     }
 
@@ -47,7 +47,7 @@ class MembershipTest
         membership.onCommitted(155);
         assertEquals(200, membership.index());
         assertArrayEquals(new int[]{1, 2, 18}, membership.at(154).voters());
-        assertTrue(membership.onCut(160));
+        assertTrue(membership.onTruncated(160));
         assertEquals(150, membership.index());
         membership.reset(500, FOUR_FIVE);
         assertEquals(500, membership.index());

@@ -17,7 +17,7 @@ class RaftConfigTest
         refuses("commit index", new RaftConfig(1, 1, 2, 3).committedTo(-1));
         final RaftConfig config = new RaftConfig(1, 1, 2, 3);
         config.runId = 0;
-        refuses("incarnation", config);
+        refuses("run id", config);
     }
 
     private static void refuses(final String part, final RaftConfig config)

@@ -19,8 +19,8 @@ import org.agrona.collections.Long2LongHashMap;
  * What holds in a group of Raft nodes at all times (Raft figure 3), checked after every step of every node. The
  * checker sees all disks at once and never forgets, so it notices what no node could.
  * <p>
- * It is told of steps, of messages as they are sent, and of cuts before they are made; it costs what is new since the
- * last step. A violation is an {@link AssertionError} that names the rule.
+ * It is told of steps, of messages as they are sent, and of truncations before they are made; it costs what is new
+ * since the last step. A violation is an {@link AssertionError} that names the rule.
  */
 public final class RaftInvariants
 {
@@ -29,7 +29,7 @@ public final class RaftInvariants
     {
         int id();
 
-        /** The rules, null while the node is down. */
+        /** The node's Raft, null while the node is down. */
         Raft raft();
 
         /** As on disk, while the node is down. */
@@ -52,14 +52,14 @@ public final class RaftInvariants
 
     private static final long MISSING = Long.MIN_VALUE;
 
-    /** What is remembered of a node beyond its lives. */
+    /** What is remembered of a node beyond its runs. */
     private static final class Memory
     {
         final Long2LongHashMap votes = new Long2LongHashMap(MISSING);
         long term;
         /** Entries up to here were compared with those of the other nodes. */
         long comparedIndex;
-        /** Of the present life. */
+        /** Of the present run. */
         long commitIndex;
         Raft runId;
     }
@@ -264,23 +264,23 @@ public final class RaftInvariants
         }
     }
 
-    /** A node is about to cut its log from an index on. */
-    public void onCut(final Replica replica, final long fromIndex)
+    /** A node is about to truncate its log from an index on. */
+    public void beforeTruncation(final Replica replica, final long fromIndex)
     {
         final Raft raft = replica.raft();
         require(null == raft || Role.LEADER != raft.role(), "Leader Append-Only", replica, fromIndex);
-        // A leader whose time is over may still cut from a node that has not heard so what a later one has committed
-        // with others (5.4.3 is about leaders of later terms).
+        // A leader whose time is over may still truncate from a node that has not heard so what a later one has
+        // committed with others (5.4.3 is about leaders of later terms).
         if (fromIndex <= committedIndex && (null == raft || committedInTerms[(int)fromIndex] <= raft.term()))
         {
             require(committedDigests[(int)fromIndex] != replica.digestAt(fromIndex),
-                "what is committed is never cut", replica, fromIndex);
+                "what is committed is never truncated", replica, fromIndex);
         }
         final Replica leader = null == raft ? null : leaderOf(raft.term());
         if (null != leader && leader.log().lastIndex() >= fromIndex)
         {
             require(leader.digestAt(fromIndex) != replica.digestAt(fromIndex),
-                "only what differs from the leader's log is cut (5.3)", replica, fromIndex);
+                "only what differs from the leader's log is truncated (5.3)", replica, fromIndex);
         }
         final Memory memory = memories.get(replica.id());
         memory.comparedIndex = Math.min(memory.comparedIndex, fromIndex - 1);

@@ -15,9 +15,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Thousands of clusters, each with its own size, limits, faults and load, all drawn from a seed. The invariants are
- * checked after every step. In the end the faults cease, and then there has to be a leader soon, everything that was
- * accepted from then on has to commit, and all logs have to be equal.
+ * Thousands of clusters, each with its own size, limits, faults and load, all chosen at random from a seed. The
+ * invariants are checked after every step. In the end the faults cease, and then there has to be a leader soon,
+ * everything that was accepted from then on has to commit, and all logs have to be equal.
  * <p>
  * A failure names its seed; {@code -Dukehi.raft.seed=N} runs that one alone, {@code -Dukehi.raft.seeds=N} so many.
  */
@@ -61,7 +61,7 @@ class RaftModelTest
         Run(final long seed)
         {
             random = new SplittableRandom(seed);
-            settings = draw(seed);
+            settings = choose(seed);
             cluster = new SimulatedCluster(settings);
             faults = new RandomFaults(cluster, random);
             cluster.start();
@@ -69,22 +69,22 @@ burstRate = 0.1 * random.nextDouble() * random.nextDouble();
             mostCommands = 20 + random.nextInt(600);
         }
 
-        private SimulatedCluster.Settings draw(final long seed)
+        private SimulatedCluster.Settings choose(final long seed)
         {
             final int[] sizes = {1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7};
-            final SimulatedCluster.Settings drawn = new SimulatedCluster.Settings();
-            drawn.size = sizes[random.nextInt(sizes.length)];
-            drawn.seed = seed;
-            drawn.voters = 0 == random.nextInt(4) ? 1 + random.nextInt(drawn.size) : 0;
-            drawn.tickNs = MS * (1 + random.nextInt(8));
-            drawn.maxAppendBytes = 64 << random.nextInt(8);
-            drawn.maxInflightBytes = drawn.maxAppendBytes << random.nextInt(4);
-            drawn.maxInflightMessages = 1 << random.nextInt(6);
-            drawn.entriesPerSegment = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(16);
-            drawn.maxSequence = 0 == random.nextInt(4) ? 2 + random.nextInt(30) : 0xFFFF_FFFFL;
-            drawn.slowDiskThresholdNs = 0 == random.nextInt(3) ? MS * (20 + random.nextInt(100)) : 0;
-            drawn.slowDiskTimeoutNs = MS * (1 + random.nextInt(1000));
-            return drawn;
+            final SimulatedCluster.Settings chosen = new SimulatedCluster.Settings();
+            chosen.size = sizes[random.nextInt(sizes.length)];
+            chosen.seed = seed;
+            chosen.voters = 0 == random.nextInt(4) ? 1 + random.nextInt(chosen.size) : 0;
+            chosen.tickNs = MS * (1 + random.nextInt(8));
+            chosen.maxAppendBytes = 64 << random.nextInt(8);
+            chosen.maxInflightBytes = chosen.maxAppendBytes << random.nextInt(4);
+            chosen.maxInflightMessages = 1 << random.nextInt(6);
+            chosen.entriesPerSegment = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(16);
+            chosen.maxSequence = 0 == random.nextInt(4) ? 2 + random.nextInt(30) : 0xFFFF_FFFFL;
+            chosen.slowDiskThresholdNs = 0 == random.nextInt(3) ? MS * (20 + random.nextInt(100)) : 0;
+            chosen.slowDiskTimeoutNs = MS * (1 + random.nextInt(1000));
+            return chosen;
         }
 
         void run()
@@ -101,7 +101,7 @@ burstRate = 0.1 * random.nextDouble() * random.nextDouble();
             // Until the last slow message has arrived, and a leader without a majority has stepped down.
             cluster.runFor(3 * timeoutNs);
             assertTrue(cluster.runUntil(this::isFollowed, 5 * timeoutNs), "a leader soon after the faults");
-            // A change of the members that is under way comes to its end, or is given up.
+            // A change of the members that is in progress comes to its end, or is given up.
             assertTrue(cluster.runUntil(this::isSettled, 30 * timeoutNs), "members are settled");
             // With the smallest window one entry crosses at a time, there and back.
             final long catchUpNs = commandCount * (2 * settings.tickNs + 12 * MS);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Draws faults for a cluster from a seed: how often each kind strikes is drawn once for a run, so that runs differ in
- * character and not only in detail. Takes everything back with {@link #heal()}.
+ * Chooses random faults for a cluster from a seed: how often each kind strikes is chosen once for a run, so that runs
+ * differ in character and not only in detail. Takes everything back with {@link #heal()}.
  */
 final class RandomFaults
 {

@@ -52,7 +52,7 @@ class ReadIndexTest
     }
 
     @Test
-    void shouldAnswerAfterARoundSentBehindTheQuestion()
+    void shouldAnswerAfterARoundSentAfterTheQuestion()
     {
         leading();
         final long ticket = solo.raft.askReadIndex();
@@ -223,7 +223,7 @@ class ReadIndexTest
         solo.raft.step(readIndexReply(2, 1, lostId, 1, 1));
         assertEquals(List.of(), solo.readIndexes);
         solo.raft.step(readIndexReply(2, 1, againId, 7, 1));
-        assertEquals(List.of(), solo.readIndexes, "of another life");
+        assertEquals(List.of(), solo.readIndexes, "of another run");
         solo.raft.step(readIndexReply(3, 1, againId, 1, 1));
         assertEquals(List.of(), solo.readIndexes, "not its leader");
         solo.raft.step(readIndexReply(2, 1, againId, 1, 2));
@@ -366,7 +366,7 @@ class ReadIndexTest
         solo.stored(1, HardStateStore.NO_VOTE).start();
         solo.pass(SoloRaft.TIMEOUT_MIN_NS - MS);
         solo.raft.step(voteRequest(3, VoteKind.VOTE, 2, 5, 1));
-        assertEquals(1, solo.raft.term(), "an earlier life may have answered a leader");
+        assertEquals(1, solo.raft.term(), "an earlier run may have answered a leader");
         solo.pass(MS);
         solo.raft.step(voteRequest(3, VoteKind.VOTE, 2, 5, 1));
         assertTrue(solo.sender.last(PeerMessage.VoteReply.class).granted());

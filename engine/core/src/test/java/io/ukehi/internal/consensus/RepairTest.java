@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Damaged entries of a log, and what peers give for them: node 1 of three, entries 1 to 4 committed of 5. */
 class RepairTest
 {
-    private static final long INCARNATION = 9;
+    private static final long RUN_ID = 9;
     private static final long[] TERMS = {1, 1, 1, 2, 2};
 
     private final SoloRaft solo = new SoloRaft(3);
@@ -26,7 +26,7 @@ class RepairTest
     @BeforeEach
     void start()
     {
-        solo.config.runId = INCARNATION;
+        solo.config.runId = RUN_ID;
         solo.config.initialCommitIndex = 4;
         solo.holding(TERMS).start();
     }
@@ -51,8 +51,8 @@ class RepairTest
         solo.log.scrub();
         solo.cycle();
         solo.cycle();
-        final PeerMessage.RepairRequest second = new PeerMessage.RepairRequest(1, 2, 2, INCARNATION, 2, 4);
-        final PeerMessage.RepairRequest third = new PeerMessage.RepairRequest(1, 3, 2, INCARNATION, 2, 4);
+        final PeerMessage.RepairRequest second = new PeerMessage.RepairRequest(1, 2, 2, RUN_ID, 2, 4);
+        final PeerMessage.RepairRequest third = new PeerMessage.RepairRequest(1, 3, 2, RUN_ID, 2, 4);
         assertEquals(List.of(second), asked());
 
         solo.pass(SoloRaft.HEARTBEAT_NS);
@@ -77,30 +77,30 @@ class RepairTest
         solo.log.damage(4);
         solo.log.scrub();
         solo.cycle();
-        give(2, INCARNATION, 2, 1, 1);
+        give(2, RUN_ID, 2, 1, 1);
         assertEquals(0, solo.log.damagedIndex());
 
         solo.log.scrub();
         solo.cycle();
         assertEquals(4, asked().getLast().fromIndex());
-        give(3, INCARNATION, 4, 1, 1, 1, 2);
+        give(3, RUN_ID, 4, 1, 1, 1, 2);
         assertEquals(0, solo.log.damagedIndex());
         assertEquals(List.of(), solo.refused);
     }
 
-    /** Other bytes than were asked for, of an earlier life, of other entries, or damaged themselves. */
+    /** Other bytes than were asked for, of an earlier run, of other entries, or damaged themselves. */
     @Test
     void shouldStoreNothingElse()
     {
-        give(2, INCARNATION, 2, 1, 1);
+        give(2, RUN_ID, 2, 1, 1);
         solo.log.damage(2);
         solo.log.scrub();
         solo.cycle();
-        give(2, INCARNATION - 1, 2, 1, 1);
-        give(2, INCARNATION, 3, 1, 1, 1);
-        give(2, INCARNATION, 1, 1, 1);
-        give(2, INCARNATION, 2, 1, 2);
-        give(2, INCARNATION, 3, 1, 1);
+        give(2, RUN_ID - 1, 2, 1, 1);
+        give(2, RUN_ID, 3, 1, 1, 1);
+        give(2, RUN_ID, 1, 1, 1);
+        give(2, RUN_ID, 2, 1, 2);
+        give(2, RUN_ID, 3, 1, 1);
         assertEquals(2, solo.log.damagedIndex());
         assertEquals(List.of(), solo.refused);
 
@@ -109,12 +109,12 @@ class RepairTest
         {
             final byte[] flipped = Arrays.copyOf(frames, frames.length);
             flipped[bit >> 3] ^= (byte)(1 << (bit & 7));
-            solo.raft.step(repairReply(2, 2, INCARNATION, 0, flipped));
+            solo.raft.step(repairReply(2, 2, RUN_ID, 0, flipped));
         }
         assertEquals(2, solo.log.damagedIndex());
         assertEquals(frames.length * 8, solo.refused.size());
 
-        give(2, INCARNATION, 2, 1, 1);
+        give(2, RUN_ID, 2, 1, 1);
         assertEquals(0, solo.log.damagedIndex());
     }
 

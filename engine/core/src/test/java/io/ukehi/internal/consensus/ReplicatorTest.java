@@ -422,7 +422,7 @@ class ReplicatorTest
 
     /** A late answer from before the restart changes nothing. */
     @Test
-    void shouldNotTakeBackItsProgressWhenAnAnswerOfAnEarlierLifeComesLate()
+    void shouldNotTakeBackItsProgressWhenAnAnswerOfAnEarlierRunComesLate()
     {
         final SoloRaft solo = streaming(5);
         solo.propose("a");

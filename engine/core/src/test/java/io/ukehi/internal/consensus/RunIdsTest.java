@@ -49,7 +49,7 @@ class RunIdsTest
     }
 
     @Test
-    void shouldHearALifeOnceItHasIntroducedItselfAndRememberIt()
+    void shouldHearARunOnceItHasIntroducedItselfAndRememberIt()
     {
         start();
         assertFalse(hears(2, 4));
@@ -57,11 +57,11 @@ class RunIdsTest
         assertTrue(hears(2, 4));
         assertEquals(2004, memory.runIdOf(2));
         assertEquals(4, memory.runNumberOf(2));
-        assertTrue(solo.raft.isAdmitted(3, 0, 0), "a version without lives");
+        assertTrue(solo.raft.isAdmitted(3, 0, 0), "a version without run ids");
     }
 
     @Test
-    void shouldHearTheNextLifeOnlyWhenTheOneBeforeIsSilent()
+    void shouldHearTheNextRunOnlyWhenTheOneBeforeIsSilent()
     {
         start();
         introduce(2, 4);
@@ -73,9 +73,9 @@ class RunIdsTest
         assertFalse(hears(2, 4));
     }
 
-    /** A restarted member knows this node's life from its directory, and the first answer may be lost. */
+    /** A restarted member knows this node's run id from its directory, and the first answer may be lost. */
     @Test
-    void shouldAnswerUntilTheNextLifeHasHeardThisNode()
+    void shouldAnswerUntilTheNextRunHasHeardThisNode()
     {
         start();
         final Introduction introduction = solo.introductionOf(2, 4);
@@ -111,12 +111,12 @@ class RunIdsTest
         assertFalse(hears(2, 3));
         final Introduction double4 = solo.introductionOf(2, 4);
         double4.runId = 9;
-        assertFalse(solo.raft.onIntroduction(2, double4), "as many lives, and another one");
+        assertFalse(solo.raft.onIntroduction(2, double4), "as many runs, and another one");
         assertTrue(introduce(2, 5));
     }
 
     @Test
-    void shouldComeIntoDoubtWhenAPeerKnowsALaterLifeOfItsDirectory()
+    void shouldComeIntoDoubtWhenAPeerKnowsALaterRunOfItsDirectory()
     {
         start();
         assertEquals(1, memory.runNumber());
@@ -133,7 +133,7 @@ class RunIdsTest
     }
 
     @Test
-    void shouldStayInNoDoubtWhenAPeerKnowsTheLifeBefore()
+    void shouldStayInNoDoubtWhenAPeerKnowsTheRunBefore()
     {
         memory.beginRun(6, 4711);
         start();
@@ -145,9 +145,9 @@ class RunIdsTest
         assertEquals(7, memory.runNumber());
     }
 
-    /** Started again before it has heard anybody, a copy has had as many lives as are known, or more. */
+    /** Started again before it has heard anybody, a copy has had as many runs as are known, or more. */
     @Test
-    void shouldComeIntoDoubtWhenACopyHasHadMoreLivesThanAPeerKnows()
+    void shouldComeIntoDoubtWhenACopyHasHadMoreRunsThanAPeerKnows()
     {
         memory.beginRun(5, 1);
         memory.beginRun(6, 2);

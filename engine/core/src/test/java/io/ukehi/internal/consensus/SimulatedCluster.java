@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * A group of 1 to 7 nodes of the production rules, a network and a clock, all in one thread. Time moves in ticks; in a
- * tick each node hears what has arrived and then lives through one duty cycle, step by step, and after every step the
+ * A group of 1 to 7 nodes with the production Raft code, a network and a clock, all in one thread. Time moves in ticks;
+ * in a tick each node hears what has arrived and then runs one duty cycle, step by step, and after every step the
  * {@link RaftInvariants} are checked. The same settings and the same calls give the same history, to the bit.
  */
 public final class SimulatedCluster

@@ -55,7 +55,10 @@ public final class SimulatedNetwork
         this.isCut = new boolean[size + 1][size + 1];
     }
 
-    /** Every message takes this long, drawn between the two bounds: with different bounds they overtake one another. */
+    /**
+     * Every message takes this long, chosen at random between the two bounds: with different bounds they overtake one
+     * another.
+     */
     public void delayNs(final long minNs, final long maxNs)
     {
         minDelayNs = minNs;

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One node of a {@link SimulatedCluster}: the production rules on a disk in memory, and a clock of its own. */
+/** One node of a {@link SimulatedCluster}: the production Raft code on a disk in memory, and a clock of its own. */
 public final class SimulatedNode implements RaftInvariants.Replica
 {
     /** Steps of a duty cycle, in order: a crash may come between any two of them. */
@@ -46,7 +46,7 @@ public final class SimulatedNode implements RaftInvariants.Replica
         this.cluster = cluster;
         this.id = id;
         this.sender = new RecordingSender(id, this::send);
-        log.cutListener(fromIndex -> cluster.invariants().onCut(this, fromIndex));
+        log.truncationListener(fromIndex -> cluster.invariants().beforeTruncation(this, fromIndex));
     }
 
     private boolean send(final PeerMessage message)
@@ -55,7 +55,7 @@ public final class SimulatedNode implements RaftInvariants.Replica
         return cluster.network().send(message);
     }
 
-    /** Begins a new life on what is on disk. */
+    /** Begins a new run on what is on disk. */
     void start()
     {
         final SimulatedCluster.Settings settings = cluster.settings();

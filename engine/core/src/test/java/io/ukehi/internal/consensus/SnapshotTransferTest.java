@@ -323,7 +323,7 @@ class SnapshotTransferTest
         assertEquals(2, solo.log.lastIndex());
     }
 
-    /** Node 1 leads with a log that begins behind entry 8; node 2 has nothing. */
+    /** Node 1 leads with a log that begins after entry 8; node 2 has nothing. */
     private void leadAndRefuse()
     {
         solo = new SoloRaft(3).holding(1, 1, 1, 1, 1, 1, 1, 1, 1, 1).start();

@@ -30,7 +30,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The rules of one node, with the test in the place of everybody else. Node 1 unless told otherwise; members are 1 to
+ * The Raft of one node, with the test in the place of everybody else. Node 1 unless told otherwise; members are 1 to
  * the size; time stands still until the test moves it. Logs are described by the terms of their entries.
  */
 final class SoloRaft implements RaftListener, RaftEvents
@@ -158,7 +158,7 @@ final class SoloRaft implements RaftListener, RaftEvents
             fromId, AckKind.REJECTED, raft.term(), sequence, 0, 1, 0, conflictIndex, conflictIndex, conflictTerm));
     }
 
-    /** A node says who it is, in its first life. */
+    /** A node says who it is, in its first run. */
     Introduction introduce(final int fromId, final int priority)
     {
         final Introduction introduction = introductionOf(fromId, 1);
@@ -167,7 +167,7 @@ final class SoloRaft implements RaftListener, RaftEvents
         return introduction;
     }
 
-    /** What a node says of itself in a life of its directory, knowing this node's present life. */
+    /** What a node says of itself in a run of its directory, knowing this node's present run. */
     Introduction introductionOf(final int fromId, final long runNumber)
     {
         final Introduction introduction = new Introduction();
@@ -199,7 +199,7 @@ final class SoloRaft implements RaftListener, RaftEvents
         return this;
     }
 
-    /** Lets time pass while the node listens, then lives through a cycle. */
+    /** Lets time pass while the node listens, then runs a cycle. */
     SoloRaft pass(final long durationNs)
     {
         return listen(durationNs).cycle();
@@ -220,7 +220,7 @@ final class SoloRaft implements RaftListener, RaftEvents
         return this;
     }
 
-    /** Lets time pass while the node stands still, then lives through a cycle. */
+    /** Lets time pass while the node stands still, then runs a cycle. */
     SoloRaft standStill(final long durationNs)
     {
         nowNs += durationNs;

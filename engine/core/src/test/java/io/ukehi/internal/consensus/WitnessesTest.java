@@ -15,7 +15,7 @@ import io.ukehi.raft.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 of three starts with two entries of term 1. Its directory knows the first lives of the others. */
+/** Node 1 of three starts with two entries of term 1. Its directory knows the first runs of the others. */
 class WitnessesTest
 {
     private static final long TIMEOUT_NS = 10_000 * MS;
@@ -117,7 +117,7 @@ class WitnessesTest
     }
 
     @Test
-    void shouldCountNeitherAnAnswerToAnEarlierLifeNorOneInDoubt()
+    void shouldCountNeitherAnAnswerToAnEarlierRunNorOneInDoubt()
     {
         start(true);
         hear(2, answerOf(2, 1, 1, 2));
@@ -139,7 +139,7 @@ class WitnessesTest
         hear(3, answerOf(3, 2, 4, 50));
 
         assertFalse(wouldVote(49));
-        assertFalse(solo.grants(3, VoteKind.VOTE, 4, 50, 1), "an earlier life may have voted in this term");
+        assertFalse(solo.grants(3, VoteKind.VOTE, 4, 50, 1), "an earlier run may have voted in this term");
         assertTrue(solo.grants(3, VoteKind.VOTE, 5, 50, 1));
     }
 

@@ -35,10 +35,10 @@ public final class InMemoryLog extends FaultyLog
     private long durableIndex;
     private long commitMark;
     private long durableCommitMark;
-    private long cutCount;
+    private long truncationCount;
     private long changeCount;
     private int entriesPerSegment = UNLIMITED;
-    private LongConsumer cutListener = fromIndex -> {};
+    private LongConsumer truncationListener = fromIndex -> {};
 
     /** Bounds a run that {@link #read} returns, as the end of a segment would. */
     public InMemoryLog entriesPerSegment(final int entries)
@@ -47,10 +47,10 @@ public final class InMemoryLog extends FaultyLog
         return this;
     }
 
-    /** Called with the first index before entries are cut away. */
-    public InMemoryLog cutListener(final LongConsumer listener)
+    /** Called with the first index before entries are truncated. */
+    public InMemoryLog truncationListener(final LongConsumer listener)
     {
-        cutListener = listener;
+        truncationListener = listener;
         return this;
     }
 
@@ -78,10 +78,10 @@ public final class InMemoryLog extends FaultyLog
         durableCommitMark = commitMark;
     }
 
-    /** How many times entries were cut. */
-    public long cutCount()
+    /** How many times entries were truncated. */
+    public long truncationCount()
     {
-        return cutCount;
+        return truncationCount;
     }
 
     /** The committed index that a restart would find, at most {@link #lastIndex()}. */
@@ -104,7 +104,7 @@ public final class InMemoryLog extends FaultyLog
         callsUntilFailure = UNLIMITED;
         damaged.clear();
         damagedIndex = 0;
-        cutTo(keepIndex);
+        truncateTo(keepIndex);
         flushes.clear();
         handedOverIndex = lastIndex;
         durableIndex = lastIndex;
@@ -122,7 +122,7 @@ public final class InMemoryLog extends FaultyLog
         {
             throw new IllegalArgumentException("not in the log: " + keepIndex);
         }
-        cutTo(keepIndex);
+        truncateTo(keepIndex);
         handedOverIndex = lastIndex;
         durableIndex = lastIndex;
         commitMark = commitMark();
@@ -176,7 +176,7 @@ public final class InMemoryLog extends FaultyLog
         final long index, final long term, final long token, final long timeNs, final int frameCrc)
     {
         touchDisk();
-        cutListener.accept(firstIndex);
+        truncationListener.accept(firstIndex);
         end = 0;
         lastIndex = index - 1;
         offsets = new int[(int)Math.max(index, offsets.length)];
@@ -194,7 +194,7 @@ public final class InMemoryLog extends FaultyLog
         commitMark = index;
         durableCommitMark = index;
         flushes.clear();
-        cutCount++;
+        truncationCount++;
     }
 
     @Override
@@ -411,12 +411,12 @@ public final class InMemoryLog extends FaultyLog
             throw new IllegalArgumentException("not in the log: " + index);
         }
         touchDisk();
-        cutListener.accept(index);
-        cutCount++;
-        cutTo(index - 1);
+        truncationListener.accept(index);
+        truncationCount++;
+        truncateTo(index - 1);
         handedOverIndex = Math.min(handedOverIndex, lastIndex);
         durableIndex = Math.min(durableIndex, lastIndex);
-        // A flush that was under way completes for what is left of it, never for what comes to stand in its place.
+        // A flush that was in progress completes for what is left of it, never for what comes to stand in its place.
         for (int i = flushes.size(); i > 0; i--)
         {
             flushes.add(Math.min(flushes.poll(), lastIndex));
@@ -424,7 +424,7 @@ public final class InMemoryLog extends FaultyLog
         touchDisk();
     }
 
-    private void cutTo(final long newLastIndex)
+    private void truncateTo(final long newLastIndex)
     {
         if (newLastIndex < lastIndex)
         {

@@ -35,7 +35,7 @@ class AddressOverridesTest
     void shouldHoldForAllThatTheLogHeldAndForWhatCarriesTheOldAddressAlong()
     {
         assertEquals(Map.of(1, "x:1:2", 2, "b:1:2", 3, "c:1:2"), overrides.endpoints(BEFORE, 10));
-        // The log is cut, and an earlier configuration is in force again, from before another move.
+        // The log is truncated, and an earlier configuration is in force again, from before another move.
         assertEquals("x:1:2", overrides.endpoints(BEFORE.plusVoter(1, "older:1:2"), 7).get(1));
         // A leader notes a log's id, or makes a silent voter a learner.
         assertEquals("x:1:2", overrides.endpoints(BEFORE.withLogId(2, 77), 11).get(1));

@@ -127,8 +127,8 @@ class PendingProposalsTest
         }
         assertFalse(pending.hasRoom(8));
         pending.putAside();
-        assertFalse(pending.hasRoom(8), "what is put aside is still under way");
-        // The log was cut to 10 meanwhile, and this node leads again: its no-op is entry 11.
+        assertFalse(pending.hasRoom(8), "what is put aside is still in flight");
+        // The log was truncated to 10 meanwhile, and this node leads again: its no-op is entry 11.
         pending.onAppliedTo(11, 4, toSuperseded);
         assertTrue(pending.hasRoom(8));
         assertEquals(4, superseded.size());
@@ -208,7 +208,7 @@ class PendingProposalsTest
         pending.add(3, 1, SESSION, 3, 501);
         assertFalse(pending.hasRoom(1));
         pending.putAside();
-        assertFalse(pending.hasRoom(1), "what is put aside is still under way");
+        assertFalse(pending.hasRoom(1), "what is put aside is still in flight");
         pending.onAppliedTo(2, 1, toSuperseded);
         assertTrue(pending.hasRoom(499));
         assertFalse(pending.hasRoom(500));
@@ -229,7 +229,9 @@ class PendingProposalsTest
         assertThrows(IllegalStateException.class, () -> add(5, 2));
     }
 
-    /** Leaderships come and go, logs are cut; each command ends once, and in the way that the committed log says. */
+    /**
+     * Leaderships come and go, logs are truncated; each command ends once, and in the way that the committed log says.
+     */
     @Test
     void shouldEndEachOnceAsTheCommittedLogSays()
     {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What a replica tells of commands that do not simply commit. */
 class ReplicaOutcomeTest extends ReplicaHarness
 {
-    /** An append of another leader: all entries of its log behind an index. */
+    /** An append of another leader: all entries of its log after an index. */
     private void follow(
         final int leaderId, final long term, final InMemoryLog of, final long prevIndex, final long commitIndex)
     {
@@ -44,7 +44,7 @@ class ReplicaOutcomeTest extends ReplicaHarness
         write(other, 5, 50, "x");
         write(other, 5, 51, "y");
         follow(2, 5, other, 0, 0);
-        assertEquals(List.of(), told.ends, "what is cut away may be alive elsewhere");
+        assertEquals(List.of(), told.ends, "what is truncated may be alive elsewhere");
         follow(2, 5, other, 0, 1);
         assertEquals(List.of("1 superseded", "2 superseded", "50 x@1"), told.ends.stream().sorted().toList());
         assertEquals(List.of("start", "x"), machine.calls);
@@ -69,7 +69,7 @@ class ReplicaOutcomeTest extends ReplicaHarness
     }
 
     @Test
-    void shouldTakeCommandsAgainWhenElectedAgainWithALogCutFarBelowWhatWaits()
+    void shouldTakeCommandsAgainWhenElectedAgainWithALogTruncatedFarBelowWhatWaits()
     {
         for (int i = 1; i <= 10; i++)
         {

@@ -195,7 +195,7 @@ class SessionGateTest
         }
     }
 
-    /** Older versions stop at an unknown type, and would drop a name behind a known one. */
+    /** Older versions stop at an unknown type, and would drop a name after a known one. */
     @Test
     void shouldGiveAnEntryWithANameItsOwnType()
     {
@@ -256,7 +256,7 @@ class SessionGateTest
     {
         final long session = open(ALICE);
         assertTrue(propose(session, 1) > 0);
-        assertEquals(SessionGate.DONE, propose(session, 1), "it is under way");
+        assertEquals(SessionGate.DONE, propose(session, 1), "it is in flight");
         cycle();
         assertEquals(SessionGate.DONE, propose(session, 1));
         assertTrue(propose(session, 2) > 0);
@@ -387,7 +387,7 @@ class SessionGateTest
     {
         open(ALICE);
         assertTrue(replica.gate().open(BOB) > 0);
-        assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1003), "counting the one that is under way");
+        assertEquals(Refusal.SESSION_LIMIT.code, replica.gate().open(1003), "counting the one that is in flight");
         cycle();
         replica.gate().close(BOB);
         cycle();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulator accuses no state machine of what the engine allows. */
-class SoundApplicationsTest
+class CorrectApplicationsTest
 {
     /** It answers no queries, and may have a timer that sets itself again. */
     private static final class Ticker implements StateMachine, SimApplication
