@@ -123,7 +123,7 @@ class ClientBudgetTest
     {
         start(1408);
         final Publication publication = open("128m");
-        awaitRefusal("its terms may have at most 65536 KiB");
+        awaitRefusal("its term buffers may have at most 65536 KiB");
         assertFalse(publication.isConnected());
         assertEquals(0, streamsLength());
     }

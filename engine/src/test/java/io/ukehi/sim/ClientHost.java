@@ -182,7 +182,7 @@ final class ClientHost
         }
 
         @Override
-        public long draw()
+        public long randomId()
         {
             return random.nextLong() >>> 1 | 1;
         }

@@ -23,13 +23,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The calls of an {@link AsyncClient} that have not ended. Each is in one of these places:
  * <pre>
  *   command:  incoming -&gt; unsent -&gt; sent
- *   query:    incoming -&gt; behind a command of its thread -&gt; ready -&gt; active
+ *   query:    incoming -&gt; waits for a command of its thread -&gt; ready -&gt; active
  * </pre>
- * Any thread may {@link #add} one. All else belongs to the client's thread; times in nanoseconds.
+ * Any thread may {@link #add} a call. Only the client's thread uses the other methods. Times are in nanoseconds.
  */
 final class AsyncCalls
 {
-    /** A member refuses more queries of one client at a time. */
+    /** A member refuses queries of a client that has more than this many in flight. */
     private static final int MAX_ACTIVE_QUERIES = 256;
 
     /** Gets each call that has ended. */
@@ -58,7 +58,7 @@ final class AsyncCalls
 
     static final class Command extends Call<CommandReply>
     {
-        final List<Query> queriesBehind = new ArrayList<>();
+        final List<Query> waitingQueries = new ArrayList<>();
         /** Sessions that the client had opened when it took this command. */
         long sessionCount;
         long sentNs;
@@ -75,9 +75,9 @@ final class AsyncCalls
         final ReadConsistency consistency;
         /** Null if the query waits for no command. */
         final Command before;
-        /** Of the present try; 0 between two tries. */
+        /** The id of the current attempt; 0 between two attempts. */
         long id;
-        /** When the present try is given up, or the next one begins. */
+        /** When the current attempt is given up, or the next one begins. */
         long dueNs;
         long tryNs = WaitingCalls.FIRST_TRY_NS;
         QueryCode refusal = QueryCode.NULL_VAL;
@@ -102,7 +102,7 @@ final class AsyncCalls
     private final SequencedMap<Long, Command> sent = new LinkedHashMap<>();
     private final Queue<Query> ready = new ArrayDeque<>();
     private final List<Query> active = new ArrayList<>();
-    /** The active queries with a try under way, by its id. */
+    /** The active queries that have an attempt in flight, by the id of that attempt. */
     private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
     private long committedNs;
 
@@ -136,7 +136,8 @@ final class AsyncCalls
     int doWork()
     {
         int workCount = takeIncoming();
-        // After the calls were made: with an unlimited timeout, an earlier time would overflow against a deadline.
+        // The clock is read after the calls were made. With an unlimited timeout, an earlier time would overflow when
+        // it is compared with a deadline.
         final long nowNs = clock.nanoTime();
         for (; !unsent.isEmpty() && offer(unsent.peek(), nowNs); workCount++)
         {
@@ -175,17 +176,17 @@ final class AsyncCalls
         return count;
     }
 
-    /** Puts a query behind a command, unless that is null or committed. */
+    /** Makes a query wait for a command, unless the command is null or committed. */
     private void place(final Query query, final Command before)
     {
         if (null != before && null != before.future)
         {
-            before.queriesBehind.add(query);
+            before.waitingQueries.add(query);
         }
         else if (null != before && !before.isCommitted && !sent.isEmpty())
         {
             // A command that has failed says nothing about those before it.
-            sent.lastEntry().getValue().queriesBehind.add(query);
+            sent.lastEntry().getValue().waitingQueries.add(query);
         }
         else
         {
@@ -193,7 +194,7 @@ final class AsyncCalls
         }
     }
 
-    /** Returns false if the command must be offered again, before those behind it. */
+    /** Returns false if the command must be offered again, before the commands after it. */
     private boolean offer(final Command command, final long nowNs)
     {
         if (command.future.isDone())
@@ -250,7 +251,7 @@ final class AsyncCalls
         end(command, reply, failure);
     }
 
-    /** Gives up a try that is overdue, and begins the next one or ends the query. */
+    /** Gives up an attempt that is overdue, and begins the next one or ends the query. */
     private void advance(final Query query, final long nowNs)
     {
         final boolean isOver = nowNs - query.deadlineNs >= 0 || query.future.isDone();
@@ -347,8 +348,8 @@ final class AsyncCalls
             call.bytes = null;
             if (call instanceof Command command)
             {
-                command.queriesBehind.forEach(query -> place(query, command));
-                command.queriesBehind.clear();
+                command.waitingQueries.forEach(query -> place(query, command));
+                command.waitingQueries.clear();
             }
         }
         return true;

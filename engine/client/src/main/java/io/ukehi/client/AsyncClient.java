@@ -10,32 +10,34 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /**
- * A client for any number of threads, which returns futures.
+ * A client that any number of threads can share. Its calls return futures.
  * <pre>{@code
  * try (AsyncClient client = AsyncClient.connect(new ClientContext().endpoints("1=host1:9101,2=host2:9101")))
  * {
  *     client.submit(command).thenAccept(done -> System.out.println("applied at " + done.index()));
  * }
  * }</pre>
- * A thread of its own polls a {@link UkehiClient}, and sleeps while there is no work. So the cluster applies each
- * command once, also if the leader changes. Each call allocates; {@link UkehiClient#offer} does not.
+ * The client's own thread polls a {@link UkehiClient}, and sleeps while there is no work. As with that class, the
+ * cluster applies each command once, even if the leader changes. Each call allocates memory; {@link UkehiClient#offer}
+ * does not.
  * <p>
  * <b>Order.</b> The cluster applies the commands of a thread in the order of their calls. A query that is not stale
  * waits for the commands that its thread has submitted before. It may also see later ones.
  * <p>
  * <b>Back pressure.</b> While {@link ClientContext#maxOutstanding()} calls or 32 MiB are in flight, a further call
- * waits for room, up to the message timeout. A call from a callback never waits: it may use as much room again, and
- * fails beyond that.
+ * waits for room, up to the message timeout. A call from a callback never waits: it may exceed these limits by the same
+ * amount again, and fails beyond that.
  * <p>
  * <b>Callbacks</b> must be thread-safe: they run on a second thread of the client, or on a thread that attaches one to
- * a completed future or waits for it. If one blocks for a second, the client reports its stack to
+ * a completed future or waits for it. If a callback blocks for a second, the client reports its stack to
  * {@link ClientContext#errorHandler()}, and goes on with the others on a new thread. If callbacks together hold up a
  * future for half the message timeout, or keep blocking for two seconds, the client reports that too, and completes the
- * waiting futures in any order. Each callback that waits then has a thread. After 4,096 platform threads the client
- * starts virtual ones. It counts a call as in flight until its callbacks on a virtual thread have returned.
+ * waiting futures in any order. Each callback that waits then has its own thread. After 4,096 platform threads the
+ * client starts virtual ones. It counts a call as in flight until its callbacks on a virtual thread have returned.
  * <p>
- * <b>Every future ends.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied. After
- * any other {@link UkehiClientException} it was not. To cancel a future stops only a call that has not been sent.
+ * <b>Every future completes.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied.
+ * After any other {@link UkehiClientException} the command was not applied. Cancelling a future stops the call only if
+ * it has not been sent yet.
  */
 public final class AsyncClient implements AutoCloseable
 {
@@ -88,10 +90,11 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Sends a command, which is copied. It fails unsent only if the cluster has committed nothing for a message
-     * timeout. The client waits for the reply for as long again.
+     * Sends a copy of a command. The command fails without being sent only if the cluster has committed nothing for one
+     * message timeout. Once it is sent, the client waits for the reply for another message timeout.
      *
-     * @return completes when the command is applied, or fails with what {@link UkehiClient#request} throws.
+     * @return a future that completes when the command is applied, or fails with an exception that
+     *         {@link UkehiClient#request} would throw.
      */
     public CompletableFuture<CommandReply> submit(final byte[] command)
     {
@@ -105,9 +108,11 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Asks the state machine, without an entry in the log. The client asks again until the message timeout.
+     * Sends a query to the state machine, without an entry in the log. The client repeats the query until it is
+     * answered or the message timeout has passed.
      *
-     * @return completes with the answer, or fails with what {@link UkehiClient#read(ReadConsistency, byte[])} throws.
+     * @return a future that completes with the answer, or fails with an exception that
+     *         {@link UkehiClient#read(ReadConsistency, byte[])} would throw.
      */
     public CompletableFuture<QueryAnswer> query(final ReadConsistency consistency, final byte[] query)
     {
@@ -174,7 +179,7 @@ public final class AsyncClient implements AutoCloseable
             {
                 return new ClientTimeoutException("no room for the call" +
                     (isCallback ? " of a callback" : Explanations.within(timeoutNs)) + ": " + count + " calls with " +
-                    bytes + " bytes are under way (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
+                    bytes + " bytes are in flight (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
             }
             try
             {
@@ -261,9 +266,9 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
-     * Takes no more calls, waits up to 5 s for those under way, fails the rest, and frees the client's resources. It
-     * waits up to 2 s more for callbacks. All futures have ended when this returns, unless callbacks block or call it,
-     * or the thread is interrupted. Idempotent.
+     * Stops accepting calls, waits up to 5 s for those in flight, fails the rest, and frees the client's resources. It
+     * then waits up to 2 s more for callbacks. All futures are complete when this method returns, unless callbacks
+     * block, a callback has called it, or the thread is interrupted. Further calls have no effect.
      */
     @Override
     public void close()

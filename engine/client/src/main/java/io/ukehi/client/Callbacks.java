@@ -14,8 +14,8 @@ import org.agrona.ErrorHandler;
 
 /**
  * Completes the futures of an {@link AsyncClient} in order, on a worker thread. So the program's callbacks never keep
- * the client from its session. A callback that blocks may wait for a future behind it in the queue, so the client's
- * thread watches the worker:
+ * the client from its session. A callback that blocks may wait for a future that comes after it in the queue, so the
+ * client's thread watches the worker:
  * <ul>
  * <li>If one callback blocks for a second, a new worker goes on with the others, still in order.
  * <li>If a task has waited for half the message timeout, or callbacks go on blocking, all tasks in the queue are late.
@@ -49,7 +49,7 @@ final class Callbacks
     private final AtomicInteger helperCount = new AtomicInteger();
     private final ErrorHandler errors;
     private final IntConsumer room;
-    private final long patienceNs;
+    private final long maxDelayNs;
     private final CallbackThreads threads;
     /** Null before the first task, and until a thread could be started for it. */
     private Thread worker;
@@ -67,7 +67,7 @@ final class Callbacks
         this.errors = errors;
         this.room = room;
         this.threads = threads;
-        patienceNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
+        maxDelayNs = Math.max(2 * MAX_STEP_NS, messageTimeoutNs / 2);
     }
 
     /** @param completion completes the future of a call with this length. */
@@ -108,7 +108,7 @@ final class Callbacks
         watched = task;
         final long waitedNs = null == next ? 0 : watchedNs - next.addedNs;
         // A long queue of quick callbacks keeps its order for as long as the timeout allows.
-        if (waitedNs >= patienceNs || waitedNs >= 2 * BLOCKED_NS && blockedNs >= MAX_STEP_NS)
+        if (waitedNs >= maxDelayNs || waitedNs >= 2 * BLOCKED_NS && blockedNs >= MAX_STEP_NS)
         {
             final StackTraceElement[] place = worker.getStackTrace();
             spread();

@@ -2,7 +2,7 @@ package io.ukehi.client;
 
 import java.util.List;
 
-/** {@link ClientContext#conclude()} refuses settings. The message has a line for each wrong one. */
+/** Thrown by {@link ClientContext#conclude()} if settings are invalid. The message has a line for each of them. */
 public final class ClientConfigurationException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public final class ClientConfigurationException extends UkehiClientException
         this.problems = List.copyOf(problems);
     }
 
-    /** A sentence for each wrong setting: its name, its value, and what is allowed. */
+    /** Returns a sentence for each wrong setting: its name, its value, and what is allowed. */
     public List<String> problems()
     {
         return problems;

@@ -31,8 +31,8 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Settings of a client. Fluent; {@link UkehiClient#connect} calls {@link #conclude()}, which checks them as a whole and
- * reports all errors at once.
+ * The settings of a client. The setters can be chained. {@link UkehiClient#connect} calls {@link #conclude()}, which
+ * checks them as a whole and reports all errors at once.
  * <p>
  * Each setting has a setter, which says what it means, a getter, and a constant with the name of its property. A
  * setting that the program does not set comes from the system property, then from the environment variable with the
@@ -44,7 +44,7 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public final class ClientContext
 {
-    /** Aeron's longest message without the bytes before the command. */
+    /** The length of Aeron's longest message, less room for the headers before the command. */
     private static final int MAX_COMMAND_LENGTH_LIMIT = 16 * 1024 * 1024 - 1024;
     private static final int MESSAGES_PER_TERM = 8;
 
@@ -61,8 +61,8 @@ public final class ClientContext
     static final Setting<String> ENDPOINTS = ALL.text(ENDPOINTS_PROP_NAME, "");
 
     /**
-     * Client ports of the members: {@code 1=host:port,2=host:port}. {@code ipc} for a member on the same media driver,
-     * {@code aeron:...} for a channel with its own settings.
+     * Sets the client ports of the members: {@code 1=host:port,2=host:port}. Instead of an address, write {@code ipc}
+     * for a member on the same media driver, or {@code aeron:...} for a channel with its own settings.
      */
     public ClientContext endpoints(final String value)
     {
@@ -79,7 +79,7 @@ public final class ClientContext
     static final Setting<Long> CLUSTER_ID = ALL.number(
         CLUSTER_ID_PROP_NAME, CLUSTER_ID_DEFAULT, Long.MIN_VALUE, Long.MAX_VALUE);
 
-    /** Id of the cluster. */
+    /** Sets the id of the cluster. */
     public ClientContext clusterId(final long value)
     {
         return set(CLUSTER_ID, value);
@@ -94,9 +94,10 @@ public final class ClientContext
     static final Setting<String> CLUSTER_IDENTITY = ALL.text(CLUSTER_IDENTITY_PROP_NAME, null);
 
     /**
-     * The only cluster that the client may use: its identity as {@code ukehi status} prints it, or that of each group,
-     * separated by commas. The client then ignores members of other clusters, waits for no silent member, and does not
-     * follow a restored cluster. If it is not set, the client takes the cluster to which its endpoints lead.
+     * Restricts the client to one cluster. The value is the cluster's identity as {@code ukehi status} prints it, or
+     * the identities of all groups, separated by commas. The client then ignores members of other clusters, waits for
+     * no silent member, and does not follow a restored cluster. If it is not set, the client takes the cluster to which
+     * its endpoints lead.
      */
     public ClientContext clusterIdentity(final String value)
     {
@@ -112,7 +113,7 @@ public final class ClientContext
     public static final long GROUP_ID_DEFAULT = 0;
     static final Setting<Long> GROUP_ID = ALL.number(GROUP_ID_PROP_NAME, GROUP_ID_DEFAULT, 0, Integer.MAX_VALUE);
 
-    /** Raft group within the cluster. */
+    /** Sets the id of the Raft group that the client uses. */
     public ClientContext groupId(final int value)
     {
         return set(GROUP_ID, value);
@@ -127,7 +128,9 @@ public final class ClientContext
     public static final long GROUPS_DEFAULT = 1;
     static final Setting<Long> GROUPS = ALL.number(GROUPS_PROP_NAME, GROUPS_DEFAULT, 1, GroupStreams.MAX_GROUPS);
 
-    /** Groups in each member, as {@code ukehi.groups} of the members. A client uses one of them. */
+    /**
+     * Sets the number of groups in each member, which is the members' {@code ukehi.groups}. A client uses one of them.
+     */
     public ClientContext groups(final int value)
     {
         return set(GROUPS, value);
@@ -142,8 +145,8 @@ public final class ClientContext
     static final Setting<String> AERON_DIR = ALL.text(AERON_DIR_PROP_NAME, null);
 
     /**
-     * Directory of the media driver. If not set: Aeron's default one, or that of the member on this machine that is
-     * reached by {@code ipc}.
+     * Sets the directory of the media driver. If it is not set, the client uses Aeron's default directory, or that of
+     * the member on this machine that it reaches by {@code ipc}.
      */
     public ClientContext aeronDirectoryName(final String value)
     {
@@ -167,15 +170,18 @@ public final class ClientContext
     static final Setting<Boolean> EMBEDDED_DRIVER = ALL.flag(EMBEDDED_DRIVER_PROP_NAME, true);
 
     /**
-     * The client starts its own media driver. If this is not set, it does so unless it is given an Aeron client or a
-     * directory, uses IPC, or finds a running driver in Aeron's default directory.
+     * Sets whether the client starts its own media driver. If this is not set, it does so unless it is given an Aeron
+     * client or a directory, uses IPC, or finds a running driver in Aeron's default directory.
      */
     public ClientContext embeddedDriver(final boolean value)
     {
         return set(EMBEDDED_DRIVER, value);
     }
 
-    /** If it is not set: false until {@link #conclude()} has decided. */
+    /**
+     * Returns whether the client starts its own media driver. If that was not set, the result is false until
+     * {@link #conclude()} has decided.
+     */
     public boolean embeddedDriver()
     {
         return settings.isSet(EMBEDDED_DRIVER) ? settings.get(EMBEDDED_DRIVER) : needsOwnDriver;
@@ -186,8 +192,8 @@ public final class ClientContext
     static final Setting<Boolean> DRIVER_INVOKER = ALL.flag(DRIVER_INVOKER_PROP_NAME, DRIVER_INVOKER_DEFAULT);
 
     /**
-     * The embedded driver has no thread. It runs in each call of {@code poll}, which must then come all the time, at
-     * least once a second. A command is faster by two changes of threads.
+     * Sets whether the embedded driver runs without a thread of its own. It then runs in each call of {@code poll}, so
+     * the program must poll continually, at least once a second. This saves each command two handovers between threads.
      */
     public ClientContext useDriverInvoker(final boolean value)
     {
@@ -202,7 +208,10 @@ public final class ClientContext
     public static final String SECURITY_DIR_PROP_NAME = "ukehi.client.security.dir";
     static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
 
-    /** Turns security on: the directory with the client's certificate. The client then starts its own media driver. */
+    /**
+     * Sets the directory with the client's certificate, and so turns security on. The client then starts its own media
+     * driver.
+     */
     public ClientContext securityDirectoryName(final String value)
     {
         return set(SECURITY_DIR, value);
@@ -218,8 +227,8 @@ public final class ClientContext
     static final Setting<String> RESPONSE_CHANNEL = ALL.text(RESPONSE_CHANNEL_PROP_NAME, RESPONSE_CHANNEL_DEFAULT);
 
     /**
-     * Where members reach the client. Port 0: any free one. If not set: the address by which this machine reaches each
-     * member.
+     * Sets the address at which members reach the client. Port 0 stands for any free port. If this is not set, each
+     * member answers to the address from which this machine reaches it.
      */
     public ClientContext responseChannel(final String value)
     {
@@ -236,7 +245,7 @@ public final class ClientContext
     static final Setting<Long> RESPONSE_STREAM_ID = ALL.number(
         RESPONSE_STREAM_ID_PROP_NAME, RESPONSE_STREAM_ID_DEFAULT, 0, Integer.MAX_VALUE);
 
-    /** Stream of the replies; 0 draws one. */
+    /** Sets the stream id of the replies. With 0 the client chooses one at random. */
     public ClientContext responseStreamId(final int value)
     {
         return set(RESPONSE_STREAM_ID, value);
@@ -251,7 +260,7 @@ public final class ClientContext
     public static final long CONNECT_TIMEOUT_DEFAULT_NS = TimeUnit.SECONDS.toNanos(10);
     static final Setting<Long> CONNECT_TIMEOUT = ALL.time(CONNECT_TIMEOUT_PROP_NAME, CONNECT_TIMEOUT_DEFAULT_NS, 1);
 
-    /** How long {@code connect} looks for a leader. */
+    /** Sets how long {@code connect} looks for a leader. */
     public ClientContext connectTimeoutNs(final long value)
     {
         return set(CONNECT_TIMEOUT, value);
@@ -271,7 +280,7 @@ public final class ClientContext
     public static final long MESSAGE_TIMEOUT_DEFAULT_NS = TimeUnit.SECONDS.toNanos(30);
     static final Setting<Long> MESSAGE_TIMEOUT = ALL.time(MESSAGE_TIMEOUT_PROP_NAME, MESSAGE_TIMEOUT_DEFAULT_NS, 1);
 
-    /** How long a command waits for its reply. After that its outcome is unknown. */
+    /** Sets how long a command waits for its reply. After that its outcome is unknown. */
     public ClientContext messageTimeoutNs(final long value)
     {
         return set(MESSAGE_TIMEOUT, value);
@@ -292,7 +301,7 @@ public final class ClientContext
     static final Setting<Long> KEEPALIVE_INTERVAL = ALL.time(
         KEEPALIVE_INTERVAL_PROP_NAME, KEEPALIVE_INTERVAL_DEFAULT_NS, 1);
 
-    /** A leader that is silent for so long gets a KeepAlive. */
+    /** Sets how long the leader may be silent before the client sends it a keep-alive. */
     public ClientContext keepAliveIntervalNs(final long value)
     {
         return set(KEEPALIVE_INTERVAL, value);
@@ -313,7 +322,7 @@ public final class ClientContext
     static final Setting<Long> KEEPALIVE_TIMEOUT = ALL.time(
         KEEPALIVE_TIMEOUT_PROP_NAME, KEEPALIVE_TIMEOUT_DEFAULT_NS, 1);
 
-    /** How long the client waits for the answer to a KeepAlive before it looks for another leader. */
+    /** Sets how long the client waits for the answer to a keep-alive before it looks for another leader. */
     public ClientContext keepAliveTimeoutNs(final long value)
     {
         return set(KEEPALIVE_TIMEOUT, value);
@@ -333,7 +342,10 @@ public final class ClientContext
     public static final long BACKOFF_MIN_DEFAULT_NS = TimeUnit.MILLISECONDS.toNanos(20);
     static final Setting<Long> BACKOFF_MIN = ALL.time(BACKOFF_MIN_PROP_NAME, BACKOFF_MIN_DEFAULT_NS, 1);
 
-    /** First wait for a member's answer in a search for the leader; it doubles with every round. */
+    /**
+     * Returns how long the client first waits for a member's answer when it searches for the leader. The time doubles
+     * with every round through the members.
+     */
     public long backoffMinNs()
     {
         return settings.get(BACKOFF_MIN);
@@ -343,14 +355,14 @@ public final class ClientContext
     public static final long BACKOFF_MAX_DEFAULT_NS = TimeUnit.MILLISECONDS.toNanos(250);
     static final Setting<Long> BACKOFF_MAX = ALL.time(BACKOFF_MAX_PROP_NAME, BACKOFF_MAX_DEFAULT_NS, 1);
 
-    /** Longest wait for a member's answer in a search for the leader. */
+    /** Returns the longest time that the client waits for a member's answer when it searches for the leader. */
     public long backoffMaxNs()
     {
         return settings.get(BACKOFF_MAX);
     }
 
     /**
-     * In a search for the leader: how long the client waits for a member's answer, at first and at most, in
+     * Sets how long the client waits for a member's answer when it searches for the leader, at first and at most, in
      * nanoseconds. The time doubles with every round through the members.
      */
     public ClientContext backoffNs(final long minNs, final long maxNs)
@@ -363,7 +375,7 @@ public final class ClientContext
     static final Setting<Long> MAX_OUTSTANDING = ALL.number(
         MAX_OUTSTANDING_PROP_NAME, MAX_OUTSTANDING_DEFAULT, 1, 1024 * 1024);
 
-    /** Greatest number of commands under way. */
+    /** Sets the maximum number of commands in flight. */
     public ClientContext maxOutstanding(final int value)
     {
         return set(MAX_OUTSTANDING, value);
@@ -379,7 +391,9 @@ public final class ClientContext
     static final Setting<Long> MAX_COMMAND_LENGTH = ALL.size(
         MAX_COMMAND_LENGTH_PROP_NAME, MAX_COMMAND_LENGTH_DEFAULT, 1, MAX_COMMAND_LENGTH_LIMIT);
 
-    /** Longest command that the client prepares for. The leader decides what it accepts. */
+    /**
+     * Sets the length of the longest command that the client prepares for. The leader decides which length it accepts.
+     */
     public ClientContext maxCommandLength(final int value)
     {
         return set(MAX_COMMAND_LENGTH, value);
@@ -395,9 +409,10 @@ public final class ClientContext
     static final Setting<Long> TERM_LENGTH = ALL.size(TERM_LENGTH_PROP_NAME, TERM_LENGTH_DEFAULT, 0, 1 << 30);
 
     /**
-     * Greatest length of an Aeron term buffer; the client has three for each member. They begin with 64 KiB and grow
-     * under load, to 8 MiB at most. A member of version 0.3.0 or before needs the whole length, so a command has at
-     * most an eighth of it. 0 chooses eight times the longest command.
+     * Sets the maximum length of an Aeron term buffer. The client has three term buffers for each member. They begin
+     * with 64 KiB and grow under load, to 8 MiB at most. With a member of version 0.3.0 or before they have the full
+     * length from the start, and a command can be at most an eighth of that length. 0 stands for eight times the
+     * longest command.
      */
     public ClientContext termLength(final int value)
     {
@@ -414,7 +429,7 @@ public final class ClientContext
     static final Setting<Long> FRAGMENT_LIMIT = ALL.number(
         FRAGMENT_LIMIT_PROP_NAME, FRAGMENT_LIMIT_DEFAULT, 1, Integer.MAX_VALUE);
 
-    /** Fragments that one poll takes. */
+    /** Sets how many fragments of Aeron's messages one poll reads at most. */
     public ClientContext fragmentLimit(final int value)
     {
         return set(FRAGMENT_LIMIT, value);
@@ -468,7 +483,7 @@ public final class ClientContext
      * Checks the settings.
      *
      * @return this.
-     * @throws ClientConfigurationException that names all wrong settings.
+     * @throws ClientConfigurationException if settings are invalid. It names all of them.
      */
     public ClientContext conclude()
     {
@@ -569,9 +584,9 @@ public final class ClientContext
     }
 
     /**
-     * Whether the client tells members how many endpoints it has; true by default. A single, empty member then begins
-     * no cluster with this client's commands while the other members, which may hold the data, are down. Set it to
-     * false if the endpoints are a guess and not the list of members.
+     * Sets whether the client tells members how many endpoints it has; true by default. A single, empty member then
+     * begins no cluster with this client's commands while the other members, which may hold the data, are down. Set it
+     * to false if the endpoints are a guess and not the list of members.
      */
     public ClientContext tellsEndpointCount(final boolean isTold)
     {
@@ -585,8 +600,8 @@ public final class ClientContext
     }
 
     /**
-     * An existing Aeron client, which the caller closes. If it has no conductor thread, the Ukehi client invokes its
-     * conductor in each poll.
+     * Sets an existing Aeron client for this client to use. The caller closes it. If it has no conductor thread, the
+     * Ukehi client invokes its conductor in each poll.
      */
     public ClientContext aeron(final Aeron client)
     {
@@ -600,8 +615,9 @@ public final class ClientContext
     }
 
     /**
-     * Receives errors of the client's threads; null prints them to standard error. The end of the media driver is no
-     * error: the client waits for the next driver. An Aeron client of the application has its own handler.
+     * Sets the handler for errors on the client's threads. With null they are printed to standard error. It is not an
+     * error if the media driver stops: the client waits for the next driver. An Aeron client of the application has its
+     * own handler.
      */
     public ClientContext errorHandler(final ErrorHandler handler)
     {
@@ -614,7 +630,7 @@ public final class ClientContext
         return errorHandler;
     }
 
-    /** Clock of all timeouts. */
+    /** Sets the clock that measures all timeouts. */
     public ClientContext nanoClock(final NanoClock clock)
     {
         nanoClock = clock;
@@ -627,8 +643,8 @@ public final class ClientContext
     }
 
     /**
-     * What the calling thread does while a blocking call waits. By default it sleeps until the media driver that the
-     * client has launched has received something. With the driver of another process it backs off.
+     * Sets what the calling thread does while a blocking call waits. By default it sleeps until the media driver that
+     * the client has launched has received something. With the driver of another process it backs off.
      */
     public ClientContext idleStrategy(final IdleStrategy strategy)
     {

@@ -149,14 +149,17 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         isSessionWanted = true;
         if (session.hasUnknown())
         {
-            // A command that is sent behind one without a reply would most likely end as unknown too.
+            // A command that is sent after one without a reply would most likely end as unknown too.
             return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
         }
         session.beforeOffer();
         return isConnected() ? session.offer(buffer, offset, length) : absence();
     }
 
-    /** Whether the members give this client no session. Then it stops waiting for one, so that it can still read. */
+    /**
+     * Whether the members give this client no session. If so, the client stops waiting for one, so that it can still
+     * read.
+     */
     boolean giveUpIfReadOnly()
     {
         final boolean isReadOnly = transport.port.isReadOnly();
@@ -377,7 +380,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             // The state machine may close each new session too, so only the next command asks for one.
             isSessionWanted = false;
         }
-        transport.drawClientId();
+        transport.chooseClientId();
         leader.reconnect(leader.member(), nowNs);
         return queries.abandon() + session.lose();
     }

@@ -3,7 +3,8 @@ package io.ukehi.client;
 import io.ukehi.internal.client.LinkCounts;
 
 /**
- * Counts since the client was opened. The thread that uses the client writes them; other threads may read old values.
+ * A client's counters since it was opened. The thread that uses the client writes them, so other threads may read
+ * outdated values.
  */
 public final class ClientStats
 {
@@ -23,85 +24,91 @@ public final class ClientStats
     {
     }
 
-    /** Messages that were too short, of another schema or not for a client. Dropped. */
+    /** Counts messages that were dropped because they were too short, of another schema or not meant for a client. */
     public long malformed()
     {
         return dropped.malformed;
     }
 
-    /** Messages whose checksum is not that of their bytes. Dropped. */
+    /** Counts messages that were dropped because their checksum was wrong. */
     public long badChecksum()
     {
         return dropped.badChecksum;
     }
 
-    /** Messages of another cluster, group or session, or from a node that is not among the endpoints. Dropped. */
+    /**
+     * Counts messages that were dropped because they belonged to another cluster, group or session, or came from a node
+     * that is not among the endpoints.
+     */
     public long foreign()
     {
         return dropped.foreign;
     }
 
-    /** Replies to commands that had ended already, most of them as {@link Outcome#UNKNOWN}. Dropped. */
+    /** Counts replies that were dropped because their commands had already ended, most as {@link Outcome#UNKNOWN}. */
     public long late()
     {
         return late;
     }
 
-    /** Searches for a leader, the first one included. */
+    /** Counts searches for a leader, the first one included. */
     public long searches()
     {
         return searches;
     }
 
-    /** Searches that found a leader. */
+    /** Counts searches that found a leader. */
     public long connects()
     {
         return connects;
     }
 
-    /** Sessions opened in the cluster. */
+    /** Counts the sessions that the client has opened in the cluster. */
     public long sessions()
     {
         return sessions;
     }
 
-    /** Sessions lost: expired or closed in the cluster, or closed by the client when no replies came. */
+    /**
+     * Counts lost sessions: those that expired or were closed in the cluster, and those that the client closed because
+     * no replies came.
+     */
     public long sessionsLost()
     {
         return sessionsLost;
     }
 
-    /** Those of {@link #sessionsLost()} that the state machine has closed. */
+    /** Counts those of {@link #sessionsLost()} that the state machine has closed. */
     public long sessionsShutOut()
     {
         return sessionsShutOut;
     }
 
-    /** Number of commands that the client has accepted. It includes those that failed later. */
+    /** Counts the commands that the client has accepted. It includes those that failed later. */
     public long accepted()
     {
         return accepted;
     }
 
-    /** Commands that had no reply within the message timeout. Their session may have gone on. */
+    /** Counts commands that had no reply within the message timeout. Their session may have continued. */
     public long timeouts()
     {
         return timeouts;
     }
 
-    /** Commands sent again, after a leader was lost or refused them. */
+    /** Counts commands that were sent again, because a leader was lost or had refused them. */
     public long resent()
     {
         return resent;
     }
 
-    /** How often the media driver was lost and replaced. */
+    /** Counts how often the media driver was lost and replaced. */
     public long driversLost()
     {
         return driversLost;
     }
 
-    /** Messages dropped because they were damaged or not for this client. */
+    /** Counts all messages that were dropped because they were damaged or not meant for this client. */
     public long dropped()
     {
         return dropped.malformed + dropped.badChecksum + dropped.foreign;

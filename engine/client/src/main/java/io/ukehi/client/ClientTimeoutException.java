@@ -1,6 +1,9 @@
 package io.ukehi.client;
 
-/** No leader was found or accepted the command in time, or a member did not answer in time. Nothing was applied. */
+/**
+ * Thrown if no leader was found in time, no leader accepted the command in time, or a member did not answer in time.
+ * Nothing was applied.
+ */
 public final class ClientTimeoutException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;

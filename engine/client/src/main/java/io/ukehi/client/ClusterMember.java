@@ -6,12 +6,14 @@ import java.util.List;
 /**
  * A member of the cluster, as another member reports it.
  *
- * @param id         of the member.
- * @param endpoint   its addresses: {@code HOST:PEERPORT:CLIENTPORT}.
- * @param state      {@code voter}, {@code learner}, or {@code leaving}: a voter that the present change removes.
- * @param matchIndex up to which its log is known to be durable; -1 if the answer is not from the leader.
- * @param contact    {@code leads}, {@code heard} within an election timeout, or {@code silent}; empty if the answer is
- *                   not from the leader.
+ * @param id         the member's id.
+ * @param endpoint   the member's addresses, as {@code HOST:PEERPORT:CLIENTPORT}.
+ * @param state      {@code voter}, {@code learner}, or {@code leaving} for a voter that the current membership change
+ *                   removes.
+ * @param matchIndex the index up to which the member's log is known to be durable; -1 if the answer is not from the
+ *                   leader.
+ * @param contact    {@code leads}, {@code heard} if the leader has heard from the member within an election timeout, or
+ *                   {@code silent}; empty if the answer is not from the leader.
  */
 public record ClusterMember(int id, String endpoint, String state, long matchIndex, String contact)
 {

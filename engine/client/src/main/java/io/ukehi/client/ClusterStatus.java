@@ -6,22 +6,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The status of the members of a cluster. Each member answers separately, so the answers are of slightly different
+ * The status of the members of a cluster. Each member answers separately, so the answers are from slightly different
  * times.
  *
- * @param members in the order of the client's endpoints: those that answered.
- * @param silent  ids of the members that did not answer in time.
+ * @param members the statuses of the members that answered, in the order of the client's endpoints.
+ * @param silent  the ids of the members that did not answer in time.
  */
 public record ClusterStatus(List<MemberStatus> members, List<Integer> silent)
 {
-    /** Defensive copies, so that a status is a value. */
+    /** Copies the lists, so that a status is immutable. */
     public ClusterStatus
     {
         members = List.copyOf(members);
         silent = List.copyOf(silent);
     }
 
-    /** Id of the member that leads in the highest reported term, or -1 if no member says that it leads. */
+    /** Returns the id of the member that leads in the highest reported term, or -1 if no member says that it leads. */
     public int leaderId()
     {
         int leaderId = -1;
@@ -38,8 +38,9 @@ public record ClusterStatus(List<MemberStatus> members, List<Integer> silent)
     }
 
     /**
-     * The members by cluster. The key is the cluster's identity, a random number from its beginning. Members without
-     * one are left out. More than one entry means that the endpoints lead to several clusters.
+     * Returns the ids of the members, grouped by cluster. The key is the cluster's identity, a random number that is
+     * chosen when the cluster begins. Members without an identity are left out. More than one entry means that the
+     * endpoints lead to several clusters.
      */
     public SortedMap<Long, List<Integer>> clusters()
     {

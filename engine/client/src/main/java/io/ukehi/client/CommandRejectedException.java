@@ -2,7 +2,7 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.ReplyCode;
 
-/** The command was certainly not applied. */
+/** Thrown if a command was rejected. It was certainly not applied. */
 public final class CommandRejectedException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public final class CommandRejectedException extends UkehiClientException
         this.code = code;
     }
 
-    /** Why. */
+    /** Returns why the command was rejected. */
     public ReplyCode code()
     {
         return code;

@@ -1,11 +1,11 @@
 package io.ukehi.client;
 
 /**
- * A command of {@link AsyncClient#submit} was committed and applied.
+ * The result of a command of {@link AsyncClient#submit} that was committed and applied.
  *
- * @param index        of the command in the log.
- * @param fencingToken of the command.
- * @param reply        of the state machine; the receiver's own.
+ * @param index        the command's index in the log.
+ * @param fencingToken the command's fencing token.
+ * @param reply        the state machine's reply. The array belongs to the caller.
  */
 public record CommandReply(long index, long fencingToken, byte[] reply)
 {

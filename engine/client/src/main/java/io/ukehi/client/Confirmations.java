@@ -9,13 +9,16 @@ import io.ukehi.internal.client.RequestPublisher;
  */
 final class Confirmations
 {
-    /** Members do not care about fewer bytes. */
+    /** Fewer bytes than this are not worth a message to the members. */
     private static final int FEW_BYTES = 4096;
 
     /** What a member keeps beside each reply, and a little more. */
     private static final int REPLY_OVERHEAD = 32;
 
-    /** So many bytes are confirmed at once. For fewer, the program's next command usually comes first. */
+    /**
+     * The client confirms this many bytes at once. With fewer it waits, because the program's next command usually
+     * confirms them first.
+     */
     private static final int MANY_BYTES = 256 * 1024;
 
     private static final long DELAY_NS = 100_000_000L;

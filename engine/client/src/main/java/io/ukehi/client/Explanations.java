@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 
-/** The exceptions of calls that fail. Their messages tell people what each member has said, and the remedy. */
+/** Builds the exceptions of calls that fail. Their messages say what each member has answered, and what to do. */
 final class Explanations
 {
     private static final String REFUSED = "the members refuse this client, which has no role now:";
@@ -219,7 +219,7 @@ final class Explanations
         {
             case OK -> "leads, but could not act in time: it needs a majority of the members";
             case REDIRECT -> "runs, but does not lead";
-            case RECOVERING -> "runs, but still makes its state from its log";
+            case RECOVERING -> "runs, but is still replaying its log";
             case SESSION_LIMIT -> "has as many clients as it may (ukehi.session.limit)";
             case NOT_BEGUN -> "runs, but belongs to no cluster yet";
             default -> "answered " + code;

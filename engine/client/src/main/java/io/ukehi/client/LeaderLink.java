@@ -142,7 +142,7 @@ final class LeaderLink
         return isDue && requests.keepAlive(leader) ? 1 : 0;
     }
 
-    /** Sends each a KeepAlive, or a Connect if it has not answered or has closed the connection. */
+    /** Sends each follower a KeepAlive, or a Connect if it has not answered or has closed the connection. */
     private int greetFollowers(final long nowNs)
     {
         if (nowNs - standbyDueNs < 0)

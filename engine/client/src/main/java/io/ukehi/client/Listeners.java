@@ -10,9 +10,9 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The listeners of a poll, called for commands and queries that have ended. An exception of a listener is kept until
- * the end of the poll and then thrown to the caller; otherwise Aeron's error handler would get it. Owned by the thread
- * that uses the client.
+ * Calls the listeners of a poll for commands and queries that have ended. An exception of a listener is kept until the
+ * end of the poll and then thrown to the caller; otherwise Aeron's error handler would get it. Owned by the thread that
+ * uses the client.
  */
 final class Listeners
 {

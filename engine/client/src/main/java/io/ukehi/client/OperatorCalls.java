@@ -12,7 +12,7 @@ import org.agrona.concurrent.NanoClock;
 /** The calls of {@link UkehiClient} that ask members for their status or for an operation, and wait for the answer. */
 final class OperatorCalls
 {
-    private static final String WHEN = "while an operation was waited for";
+    private static final String WHEN = "while waiting for an operation";
 
     private final ClientCore core;
     private final ClientContext ctx;
@@ -32,7 +32,7 @@ final class OperatorCalls
         final Member member = core.members.withId(id);
         if (null == member)
         {
-            throw new IllegalArgumentException("member " + id + " is none of " + ctx.endpoints());
+            throw new IllegalArgumentException("member " + id + " is not among the endpoints " + ctx.endpoints());
         }
         return member;
     }

@@ -3,17 +3,17 @@ package io.ukehi.client;
 /** How a command ended. Every command that {@link UkehiClient#offer} accepted ends exactly once. */
 public enum Outcome
 {
-    /** Committed and applied; the listener gets the state machine's reply. */
+    /** The command was committed and applied. The listener gets the state machine's reply. */
     COMMITTED,
 
-    /** @deprecated No command ends so: the client sends a rejected command again until it ends in another way. */
+    /** @deprecated No command has this outcome: the client resends a rejected command until it has another one. */
     @Deprecated
     REJECTED,
 
     /**
-     * No reply came within the message timeout, or the session was lost before it. The command may have been applied,
-     * may still be applied, or may be lost. The same client's next read shows the final outcome, unless that read is
-     * stale.
+     * No reply came within the message timeout, or the session was lost before the reply came. The command may have
+     * been applied, may still be applied, or may be lost. The same client's next read shows the final outcome, unless
+     * that read is stale.
      */
     UNKNOWN
 }

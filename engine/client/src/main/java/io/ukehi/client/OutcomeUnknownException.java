@@ -1,9 +1,10 @@
 package io.ukehi.client;
 
 /**
- * The command was sent, but no reply came in time. It may have been applied, may still be applied, or may be lost. Read
- * with the same client before you send it again: that read waits until the command is applied or never will be, unless
- * it is stale. The read of another client or process is not final.
+ * Thrown if a command was sent, but no reply came in time. The command may have been applied, may still be applied, or
+ * may be lost. Read with the same client before you send it again: that read waits until the command is applied or
+ * never will be, unless it is stale. A read by another client or process does not wait, so the command may still be
+ * applied after it.
  */
 public final class OutcomeUnknownException extends UkehiClientException
 {
@@ -17,7 +18,7 @@ public final class OutcomeUnknownException extends UkehiClientException
         this.correlationId = correlationId;
     }
 
-    /** The command's correlation id. */
+    /** Returns the command's correlation id. */
     public long correlationId()
     {
         return correlationId;

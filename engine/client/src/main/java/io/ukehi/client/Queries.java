@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The open queries. They may go to any member that this client is connected to; another member could not answer. Owned
- * by the thread that uses the client; allocates nothing in the steady state.
+ * The queries in flight. A query may go to any member that this client is connected to, because only those can answer
+ * it. Owned by the thread that uses the client; allocates nothing in the steady state.
  */
 final class Queries
 {
@@ -157,7 +157,7 @@ final class Queries
         return workCount;
     }
 
-    /** Ends all of them, because their answers cannot come any more. */
+    /** Ends all queries, because their answers cannot come any more. */
     int abandon()
     {
         int workCount = 0;

@@ -1,11 +1,11 @@
 package io.ukehi.client;
 
 /**
- * A query of {@link AsyncClient#query} was answered.
+ * The answer to a query of {@link AsyncClient#query}.
  *
- * @param index    last log entry in the state that answered.
- * @param memberId the member that answered.
- * @param reply    of the state machine; the receiver's own.
+ * @param index    the index of the last log entry that the answering member had applied.
+ * @param memberId the id of the member that answered.
+ * @param reply    the state machine's answer. The array belongs to the caller.
  */
 public record QueryAnswer(long index, int memberId, byte[] reply)
 {

@@ -8,17 +8,20 @@ import org.agrona.DirectBuffer;
 public interface QueryListener
 {
     /**
-     * A query has ended. Called exactly once for every accepted query. May call {@link UkehiClient#offerQuery}.
+     * Called exactly once for every accepted query, when it has ended. This method may call
+     * {@link UkehiClient#offerQuery}.
      *
-     * @param correlationId as returned by {@link UkehiClient#offerQuery}.
-     * @param code          how it ended; {@link QueryCode#NULL_VAL} if no member answered within the message timeout. A
-     *                      query never changes the state, so it may be sent again after any code.
+     * @param correlationId the id that {@link UkehiClient#offerQuery} returned.
+     * @param code          how the query ended; {@link QueryCode#NULL_VAL} if no member answered within the message
+     *                      timeout. A query never changes the state, so it may be sent again after any code.
      * @param memberId      the member that answered; 0 if none did.
-     * @param index         last log entry in the state that answered; 0 unless answered.
-     * @param buffer        with the state machine's answer; copy it if you need it after the call. With {@link
-     *                      QueryCode#FAILED} it has the class and message of the state machine's exception, in UTF-8.
-     * @param offset        of the answer.
-     * @param length        of the answer in bytes; 0 unless answered or failed.
+     * @param index         the index of the last log entry that this member had applied; 0 unless the query was
+     *                      answered.
+     * @param buffer        holds the state machine's answer; copy it if you need it after the call. With
+     *                      {@link QueryCode#FAILED} it has the class and message of the state machine's exception, in
+     *                      UTF-8.
+     * @param offset        the offset of the answer in the buffer.
+     * @param length        the length of the answer in bytes; 0 unless the query was answered or has failed.
      */
     void onQuery(
         long correlationId, QueryCode code, int memberId, long index, DirectBuffer buffer, int offset, int length);

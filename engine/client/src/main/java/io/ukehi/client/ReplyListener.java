@@ -8,20 +8,20 @@ import org.agrona.DirectBuffer;
 public interface ReplyListener
 {
     /**
-     * A command has ended. Called exactly once for every accepted command.
+     * Called exactly once for every accepted command, when it has ended.
      * <p>
-     * May call {@link UkehiClient#offer} and {@link UkehiClient#close}, but no method that polls.
-     * {@link UkehiClient#poll} throws an exception of this method after it has delivered the other replies.
+     * This method may call {@link UkehiClient#offer} and {@link UkehiClient#close}, but no method that polls. If it
+     * throws an exception, {@link UkehiClient#poll} rethrows that after it has delivered the other replies.
      *
-     * @param correlationId as returned by {@link UkehiClient#offer}.
-     * @param outcome       how it ended.
+     * @param correlationId the id that {@link UkehiClient#offer} returned.
+     * @param outcome       how the command ended.
      * @param code          {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED},
      *                      {@link ReplyCode#NULL_VAL} with {@link Outcome#UNKNOWN}.
-     * @param index         log index of the command, greater than 0 if it was committed; otherwise 0.
-     * @param token         fencing token of the command if it was committed; otherwise 0.
-     * @param buffer        with the state machine's reply; copy it if you need it after the call.
-     * @param offset        of the reply.
-     * @param length        of the reply in bytes; 0 unless committed.
+     * @param index         the command's log index, greater than 0 if it was committed; otherwise 0.
+     * @param token         the command's fencing token if it was committed; otherwise 0.
+     * @param buffer        holds the state machine's reply; copy it if you need it after the call.
+     * @param offset        the offset of the reply in the buffer.
+     * @param length        the length of the reply in bytes; 0 unless the command was committed.
      */
     void onReply(
         long correlationId,

@@ -1,6 +1,6 @@
 package io.ukehi.client;
 
-/** The cluster has applied the command or answered the query, but the reply does not fit the caller's buffer. */
+/** Thrown if a reply does not fit the caller's buffer. The cluster has applied the command or answered the query. */
 public final class ReplyTooLongException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;

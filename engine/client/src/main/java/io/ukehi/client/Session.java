@@ -23,7 +23,7 @@ import org.agrona.concurrent.NanoClock;
  * <b>A command that is reported as unknown stays here</b> until its fate is final, and {@link #hasUnknown()} holds back
  * reads and new commands meanwhile. The session goes on sending it, so a short timeout costs no lock. If the cluster
  * answers nothing for a whole session timeout, nobody trusts a lease of this session any more. Only then does the
- * client close it, and it asks the leader until that confirms the end.
+ * client close it, and it asks the leader until the leader confirms that the session has ended.
  */
 final class Session
 {
@@ -108,7 +108,10 @@ final class Session
     private boolean isAwaitingReply;
     /** When a reply came last, or the unanswered commands were sent again. */
     private long progressNs;
-    /** Correlation id of the last command in the session before. Added to a command's number, it gives its own id. */
+    /**
+     * Correlation id of the last command in the session before. Added to a command's number, it gives that command's
+     * correlation id.
+     */
     private long baseId;
 
     Session(
@@ -144,7 +147,7 @@ final class Session
 
     /**
      * To be called in every poll. The cluster ends the session of a silent client, and a command that is sent after
-     * that ends as unknown. So if the last poll was long ago and nothing is under way, the client asks whether its
+     * that ends as unknown. So if the last poll was long ago and nothing is in flight, the client asks whether its
      * session is still there. Polls ask only once between two commands, or a program that always polls so rarely would
      * do nothing else.
      */
@@ -196,7 +199,7 @@ final class Session
         state = isGivenUp() ? State.CLOSED : NONE == id ? state : State.ENDED;
     }
 
-    /** After so long a silence the cluster ends the session. */
+    /** The session timeout: the cluster ends the session of a client that is silent for so long. */
     long timeoutNs()
     {
         return timeoutNs;
@@ -428,7 +431,7 @@ final class Session
             requests.openSession(leader.member());
             return 1;
         }
-        // No reply can come to a command that is not sent to its end.
+        // No reply can come to a command that is not completely sent yet.
         progressNs = leader.member().isSending() ? nowNs : progressNs;
         if (nowNs - progressNs >= RESEND_NS)
         {

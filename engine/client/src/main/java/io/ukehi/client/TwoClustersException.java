@@ -1,8 +1,8 @@
 package io.ukehi.client;
 
 /**
- * The client's endpoints lead to different clusters. The message names the clusters and their endpoints. The call that
- * throws this has applied nothing.
+ * Thrown if the client's endpoints lead to different clusters. The message names the clusters and their endpoints. The
+ * call that throws this has applied nothing.
  */
 public final class TwoClustersException extends UkehiClientException
 {

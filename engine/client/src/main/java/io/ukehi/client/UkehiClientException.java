@@ -1,6 +1,6 @@
 package io.ukehi.client;
 
-/** The client could not do what was asked. The subclasses tell what is known about the command. */
+/** Thrown if the client could not do what was asked. The subclasses tell what is known about the command. */
 public class UkehiClientException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

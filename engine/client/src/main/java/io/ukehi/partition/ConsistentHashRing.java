@@ -16,26 +16,26 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Maps keys to nodes by consistent hashing (Karger et al., 1997). A new node takes its share from all others, and no
  * keys move between those. The keys of a removed node are shared by all others.
  * <p>
- * The ring is the unsigned 64-bit numbers, the highest followed by 0. A node of weight {@code w} on a ring of {@code v}
- * virtual nodes has {@code 4 * v * w} points on it, four for each virtual node: point {@code i}, from 0, is XXH64 of
- * the node's name in UTF-8 with seed {@code i}. A key's hash is XXH64 of its bytes with seed 0, and the key belongs to
- * the node that has the first point at or after it. If two nodes have the same point, it belongs to the one with the
- * lesser name ({@link String#compareTo}). So the same nodes, in any order, give the same ring on every machine, in
- * every language and release. The page "Partitioning" of the manual has values to check against.
+ * The ring consists of the unsigned 64-bit numbers, and 0 follows the highest. A node of weight {@code w} on a ring of
+ * {@code v} virtual nodes has {@code 4 * v * w} points on it, four for each virtual node: point {@code i}, from 0, is
+ * XXH64 of the node's name in UTF-8 with seed {@code i}. A key's hash is XXH64 of its bytes with seed 0, and the key
+ * belongs to the node that has the first point at or after it. If two nodes have the same point, it belongs to the one
+ * with the lesser name ({@link String#compareTo}). So the same nodes, in any order, give the same ring on every
+ * machine, in every language and release. The page "Partitioning" of the manual has values to check against.
  * <p>
- * With {@code p} points, the keys of a node deviate from its share by about {@code 1 / sqrt(p)} (standard deviation):
- * 4 % at 150 virtual nodes, and hardly ever as much as 10 %. With one point each it would be 8 %, and more than 10 %
- * for every ninth set of names.
+ * With {@code p} points, the keys of a node deviate from its share by about {@code 1 / sqrt(p)} (standard deviation): 4
+ * % at 150 virtual nodes, and hardly ever as much as 10 %. With one point for each virtual node it would be 8 %, and
+ * more than 10 % for every ninth set of names.
  * <p>
- * Immutable; any thread. A lookup is a hash and a binary search, and allocates nothing; making a ring takes time and
- * memory, 12 bytes a point.
+ * A ring is immutable and thread-safe. A lookup is a hash and a binary search, and allocates nothing. Creating a ring
+ * takes time, and 12 bytes of memory for each point.
  */
 public final class ConsistentHashRing
 {
     /** Default number of virtual nodes for each unit of weight. */
     public static final int VIRTUAL_NODES_DEFAULT = 150;
 
-    /** Points of a virtual node. */
+    /** Number of points of each virtual node. */
     public static final int POINTS_PER_VIRTUAL_NODE = 4;
 
     /** Highest number of points of a ring. */
@@ -50,9 +50,9 @@ public final class ConsistentHashRing
     private final int[] owners;
 
     /**
-     * A ring with {@link #VIRTUAL_NODES_DEFAULT} virtual nodes for each unit of weight.
+     * Creates a ring with {@link #VIRTUAL_NODES_DEFAULT} virtual nodes for each unit of weight.
      *
-     * @param nodes 1 or more, with different names, in any order.
+     * @param nodes one or more nodes with different names, in any order.
      */
     public ConsistentHashRing(final Collection<RingNode> nodes)
     {
@@ -62,8 +62,8 @@ public final class ConsistentHashRing
     /**
      * Creates a ring.
      *
-     * @param nodes        1 or more, with different names, in any order.
-     * @param virtualNodes for each unit of weight, 1 or more.
+     * @param nodes        one or more nodes with different names, in any order.
+     * @param virtualNodes the number of virtual nodes for each unit of weight, 1 or more.
      * @throws IllegalArgumentException if there is no node, two have the same name, or there are more than {@link
      *                                  #MAX_POINTS} points.
      */
@@ -93,7 +93,7 @@ public final class ConsistentHashRing
         if (0 == nodes.length || virtualNodes < 1)
         {
             throw new IllegalArgumentException(
-                "a ring needs a node and a virtual node: " + nodes.length + ", " + virtualNodes);
+                "a ring needs at least one node and one virtual node: " + nodes.length + ", " + virtualNodes);
         }
         long count = 0;
         for (int i = 0; i < nodes.length; i++)
@@ -132,7 +132,7 @@ public final class ConsistentHashRing
         return size == values.length ? values : Arrays.copyOf(values, size);
     }
 
-    /** A new ring with another node. */
+    /** Returns a new ring with the nodes of this ring and the given one. */
     public ConsistentHashRing withNode(final RingNode node)
     {
         final List<RingNode> more = new ArrayList<>(nodes());
@@ -141,9 +141,9 @@ public final class ConsistentHashRing
     }
 
     /**
-     * A new ring without a node.
+     * Returns a new ring without the named node.
      *
-     * @throws IllegalArgumentException if it is not on the ring, or the last one.
+     * @throws IllegalArgumentException if the node is not on the ring, or is its only node.
      */
     public ConsistentHashRing withoutNode(final String name)
     {
@@ -155,31 +155,31 @@ public final class ConsistentHashRing
         return new ConsistentHashRing(fewer, virtualNodes);
     }
 
-    /** All nodes, by name. */
+    /** Returns all nodes, sorted by name. */
     public List<RingNode> nodes()
     {
         return List.of(nodes);
     }
 
-    /** Virtual nodes for each unit of weight. */
+    /** Returns the number of virtual nodes for each unit of weight. */
     public int virtualNodes()
     {
         return virtualNodes;
     }
 
-    /** The node of a numeric key, which is 8 bytes in little-endian order. */
+    /** Returns the node of a numeric key. The key is hashed as 8 bytes in little-endian order. */
     public RingNode nodeFor(final long key)
     {
         return nodeAt(XxHash64.hash(key));
     }
 
-    /** The node of a key in a buffer. */
+    /** Returns the node of a key in a buffer. */
     public RingNode nodeFor(final DirectBuffer buffer, final int offset, final int length)
     {
         return nodeAt(XxHash64.hash(buffer, offset, length, 0));
     }
 
-    /** The node to which a hash belongs. */
+    /** Returns the node to which a hash belongs. */
     public RingNode nodeAt(final long hash)
     {
         return nodes[ownerAt(hash)];
@@ -207,11 +207,11 @@ public final class ConsistentHashRing
     }
 
     /**
-     * The nodes for several copies of a key: its own node, then the next ones on the ring, each once.
+     * Finds the nodes for several copies of a key: the key's own node, then the next ones on the ring, each once.
      *
      * @param key  a number, as in {@link #nodeFor(long)}.
      * @param list receives the nodes. Its length is the number of copies.
-     * @return number of nodes in the list: its length, or that of all nodes if there are fewer.
+     * @return the number of nodes in the list: its length, or the number of all nodes if that is less.
      */
     public int preferenceList(final long key, final RingNode[] list)
     {
@@ -260,7 +260,9 @@ public final class ConsistentHashRing
         return count;
     }
 
-    /** The part of the ring that belongs to a node, 0 to 1. It has about that part of many keys. */
+    /**
+     * Returns the fraction of the ring that belongs to a node, 0 to 1. Of many keys, the node has about that fraction.
+     */
     public double share(final String name)
     {
         double share = 0;
@@ -275,8 +277,8 @@ public final class ConsistentHashRing
     }
 
     /**
-     * The ranges of hashes that belong to another node on another ring, in rising order, each as long as possible.
-     * Nodes with the same name are the same.
+     * Returns the ranges of hashes whose node differs between this ring and the next, in ascending order, each as long
+     * as possible. Nodes with the same name count as the same node.
      */
     public List<RingMove> diff(final ConsistentHashRing next)
     {

@@ -13,7 +13,7 @@ import org.agrona.CloseHelper;
 import org.agrona.Strings;
 
 /**
- * A client for each group of a cluster whose members have several ({@code UkehiGroups}).
+ * A client for each group of a cluster whose members run several groups ({@code UkehiGroups}).
  * <pre>{@code
  * try (GroupClients clients = GroupClients.connect(id -> new ClientContext()
  *     .embeddedDriver(true).endpoints("1=host1:9101,2=host2:9101,3=host3:9101")))
@@ -22,8 +22,8 @@ import org.agrona.Strings;
  *     stores.route("some key").put("some key", "value");
  * }
  * }</pre>
- * Used by one thread, like each client. A program with several threads gives each its own instance, or each group a
- * thread of its own.
+ * Like each client, an instance is for one thread. A program with several threads gives each thread its own instance,
+ * or each group a thread of its own.
  */
 public final class GroupClients implements AutoCloseable
 {
@@ -41,10 +41,10 @@ public final class GroupClients implements AutoCloseable
      * Connects to each group.
      *
      * @param contextOf makes the settings of a group's client from the group's id. This method sets the id and the
-     *                  number of {@link ClientContext#groups groups}, which the cluster tells. The settings need that
-     *                  number only for members of a version that does not tell it.
-     * @throws UkehiClientException if the settings name several groups, and the members have another number. Also as
-     *                              {@link UkehiClient#connect} throws it.
+     *                  number of {@link ClientContext#groups groups}, which the cluster reports. The settings need that
+     *                  number only if the members run a version that does not report it.
+     * @throws UkehiClientException if the settings name several groups, and the members have another number. It is also
+     *                              thrown in the same cases as by {@link UkehiClient#connect}.
      */
     public static GroupClients connect(final IntFunction<ClientContext> contextOf)
     {
@@ -88,10 +88,10 @@ public final class GroupClients implements AutoCloseable
     }
 
     /**
-     * Whether a member answers for a second group within half a second. It works also with members of a version that
-     * does not tell its number of groups. Ask only if a member has just answered for group 0.
+     * Returns whether a member answers for a second group within half a second. This also works with members of a
+     * version that does not report its number of groups. Call it only if a member has just answered for group 0.
      *
-     * @param context for a client of its own, which this method changes.
+     * @param context the settings for a client that this method opens. The method changes them.
      */
     public static boolean hasSeveralGroups(final ClientContext context)
     {
@@ -112,42 +112,42 @@ public final class GroupClients implements AutoCloseable
     }
 
     /**
-     * The ring that places keys in groups. The name of group 2 on it is {@code group-2}, so the group of a key depends
-     * on nothing but the key and the number of groups.
+     * Returns the ring that places keys in groups. The name of group 2 on it is {@code group-2}, so the group of a key
+     * depends on nothing but the key and the number of groups.
      */
     public static ConsistentHashRing ring(final int count)
     {
         return new ConsistentHashRing(IntStream.range(0, count).mapToObj(id -> new RingNode(NAME + id)).toList());
     }
 
-    /** The group of a node of {@link #ring}. */
+    /** Returns the group of a node of {@link #ring}. */
     public static int groupOf(final RingNode node)
     {
         return Integer.parseInt(node.name().substring(NAME.length()));
     }
 
-    /** Number of groups. */
+    /** Returns the number of groups. */
     public int count()
     {
         return clients.size();
     }
 
-    /** The client of a group. */
+    /** Returns the client of a group. */
     public UkehiClient client(final int groupId)
     {
         return clients.get(groupId);
     }
 
-    /** Finds the client of a key. */
+    /** Returns a router that finds the client for a key. */
     public KeyRouter<UkehiClient> router()
     {
         return router(client -> client);
     }
 
     /**
-     * Finds what a program uses for a key.
+     * Returns a router that finds the program's own object for a key, such as a typed client.
      *
-     * @param targetOf makes it from a group's client, once for each.
+     * @param targetOf creates that object from a group's client. It is called once for each group.
      */
     public <T> KeyRouter<T> router(final Function<UkehiClient, T> targetOf)
     {

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A router belongs to one ring; create another one for a new ring. The caller polls and closes the targets. Copy the
  * data in the moving ranges ({@link ConsistentHashRing#diff}) before you route keys by the new ring.
  * <p>
- * Immutable, for any thread, and its lookups allocate nothing. The targets may have stricter rules for threads.
+ * A router is immutable and thread-safe, and its lookups allocate nothing. The targets need not be thread-safe.
  *
  * @param <T> type of the targets.
  */
@@ -30,8 +30,8 @@ public final class KeyRouter<T>
     /**
      * Creates a router for a ring.
      *
-     * @param ring     that assigns the keys.
-     * @param targetOf the target of a node, not null; asked once for each.
+     * @param ring     the ring that assigns keys to nodes.
+     * @param targetOf returns the target of a node, which must not be null. It is called once for each node.
      */
     @SuppressWarnings("unchecked")
     public KeyRouter(final ConsistentHashRing ring, final Function<RingNode, T> targetOf)
@@ -49,26 +49,26 @@ public final class KeyRouter<T>
         }
     }
 
-    /** The ring of this router. */
+    /** Returns the ring of this router. */
     public ConsistentHashRing ring()
     {
         return ring;
     }
 
-    /** The target for a numeric key. */
+    /** Returns the target for a numeric key. */
     public T route(final long key)
     {
         return targets[ring.ownerAt(XxHash64.hash(key))];
     }
 
-    /** The target for a key in UTF-8. Allocates, unlike the others. */
+    /** Returns the target for a key, which is hashed as UTF-8. Unlike the other lookups, this one allocates. */
     public T route(final String key)
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
         return route(bytes, 0, bytes.capacity());
     }
 
-    /** The target for a key in a buffer. */
+    /** Returns the target for a key in a buffer. */
     public T route(final DirectBuffer buffer, final int offset, final int length)
     {
         return targets[ring.ownerAt(XxHash64.hash(buffer, offset, length, 0))];

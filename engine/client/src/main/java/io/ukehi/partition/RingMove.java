@@ -2,13 +2,13 @@ package io.ukehi.partition;
 
 /**
  * A range of hashes that moves from one node to another when a ring changes: those greater than {@code after}, up to
- * and including {@code upTo}. They are unsigned, and 0 follows the highest, so {@code upTo} may be the lower one. If
+ * and including {@code upTo}. Hashes are unsigned, and 0 follows the highest, so {@code upTo} may be the lower one. If
  * both are equal, the range is the whole ring.
  *
  * @param after the hash before the range.
  * @param upTo  the last hash of the range.
- * @param from  old node of the range.
- * @param to    new node of the range.
+ * @param from  the node that had the range.
+ * @param to    the node that gets the range.
  */
 public record RingMove(long after, long upTo, RingNode from, RingNode to)
 {
@@ -20,7 +20,7 @@ public record RingMove(long after, long upTo, RingNode from, RingNode to)
         return Long.compareUnsigned(hash - after - 1, upTo - after - 1) <= 0;
     }
 
-    /** The part of the ring that moves, greater than 0, at most 1. */
+    /** Returns the fraction of the ring that moves: greater than 0, and at most 1. */
     public double share()
     {
         return share(after, upTo);

@@ -1,11 +1,12 @@
 package io.ukehi.partition;
 
 /**
- * A place on a {@link ConsistentHashRing}: a node, a cluster, a shard.
+ * Something to which a {@link ConsistentHashRing} assigns keys, such as a node, a cluster or a shard.
  *
- * @param name   of the node, not empty. Its UTF-8 bytes alone determine the node's points on the ring.
- * @param weight 1 to {@link #MAX_WEIGHT}. A node of twice the weight has twice the keys.
- * @param zone   group of nodes that fail together, such as a rack or a data centre.
+ * @param name   the node's name, which must not be empty. Its UTF-8 bytes alone determine the node's points on the
+ *               ring.
+ * @param weight the node's weight, 1 to {@link #MAX_WEIGHT}. A node of twice the weight has twice the keys.
+ * @param zone   the name of a group of nodes that fail together, such as a rack or a data centre.
  */
 public record RingNode(String name, int weight, String zone)
 {
@@ -28,13 +29,13 @@ public record RingNode(String name, int weight, String zone)
         }
     }
 
-    /** A node of weight 1 that is a zone by itself. */
+    /** Creates a node of weight 1 that is a zone by itself. */
     public RingNode(final String name)
     {
         this(name, 1, name);
     }
 
-    /** A node that is a zone by itself. */
+    /** Creates a node that is a zone by itself. */
     public RingNode(final String name, final int weight)
     {
         this(name, weight, name);

@@ -5,7 +5,10 @@ import io.ukehi.statemachine.CommandHeader;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
-/** Walks the commands in a piece of data from the log, and is the header of the present one. Allocates nothing. */
+/**
+ * Iterates over the commands in a piece of data from the log, and serves as the header of the current command.
+ * Allocates nothing.
+ */
 final class CommandRecords implements CommandHeader
 {
     private final LogRecordDecoder record = new LogRecordDecoder();

@@ -3,9 +3,9 @@ package io.ukehi.tap;
 import io.ukehi.client.UkehiClientException;
 
 /**
- * The members no longer have the commands that a subscriber wants: a snapshot has replaced them. Build the read model
- * from the state ({@link LogListener#onSnapshot}), or begin at {@link #firstIndex()} if what is missing does not
- * matter.
+ * Thrown if the members no longer have the commands that a subscriber wants, because a snapshot has replaced them.
+ * Build the read model from the state ({@link LogListener#onSnapshot}), or begin at {@link #firstIndex()} if the
+ * missing commands do not matter.
  */
 public final class LogGoneException extends UkehiClientException
 {
@@ -20,7 +20,7 @@ public final class LogGoneException extends UkehiClientException
         this.firstIndex = firstIndex;
     }
 
-    /** First index from which on the member that was asked last has all commands. */
+    /** Returns the index from which the member that was asked last has all commands. */
     public long firstIndex()
     {
         return firstIndex;

@@ -21,8 +21,8 @@ final class LogReceiver
     /** Numbers of subscriptions to snapshots begin here. */
     private static final long SNAPSHOT_IDS = 1L << 32;
 
-    /** Requests to a silent member, before the subscriber turns to another one. */
-    private static final int PATIENCE = 3;
+    /** How many requests a member may leave unanswered before the subscriber turns to another one. */
+    private static final int MAX_UNANSWERED = 3;
 
     /** The connection to one member after another. */
     interface Link extends StreamReceiver.Requests
@@ -47,14 +47,14 @@ final class LogReceiver
     private final StreamReceiver snapshot;
     /** Null while no member is connected. */
     private Link link;
-    /** Of the connected member's cluster. */
+    /** The identity of the connected member's cluster. */
     private long identity;
     private long history;
     private long nextIndex;
     /** Whether the listener has given up its state for a snapshot. Then commands are of no use until it has one. */
     private boolean isSnapshotDue;
-    /** Index behind the command or snapshot that the listener is about to complete; otherwise 0. */
-    private long behindCall;
+    /** Index after the command or snapshot that the listener is about to complete; otherwise 0. */
+    private long indexAfterCall;
     /** Lowest index that members without the wanted commands have named; 0 if none has. */
     private long firstIndex;
     /** Receives the state of a snapshot; null if none is being loaded. */
@@ -63,14 +63,14 @@ final class LogReceiver
     private Throwable failure;
     private boolean isClosed;
 
-    /** @param windowLength and the interval as in {@link StreamReceiver}. */
+    /** @param windowLength as in {@link StreamReceiver}, and so is the interval. */
     LogReceiver(final Position from, final int windowLength, final long intervalNs, final NanoClock clock)
     {
         this.clock = clock;
         history = from.history();
         nextIndex = from.index();
         isSnapshotDue = from.number() > 0;
-        silenceNs = PATIENCE * intervalNs;
+        silenceNs = MAX_UNANSWERED * intervalNs;
         log = new StreamReceiver(SourceKind.LOG, 1, windowLength, intervalNs, new LogHandler());
         snapshot = new StreamReceiver(
             SourceKind.SNAPSHOT, SNAPSHOT_IDS, windowLength, intervalNs, new SnapshotHandler());
@@ -110,8 +110,8 @@ final class LogReceiver
 
     Position position()
     {
-        return behindCall > 0 ?
-            new Position(history, behindCall, 0) : new Position(history, nextIndex, isSnapshotDue ? 1 : 0);
+        return indexAfterCall > 0 ?
+            new Position(history, indexAfterCall, 0) : new Position(history, nextIndex, isSnapshotDue ? 1 : 0);
     }
 
     /** A member is connected, or has learned the identity of its cluster. That is 0 only if the history is 0 too. */
@@ -195,7 +195,7 @@ final class LogReceiver
     private void fail(final Throwable thrown)
     {
         failure = thrown;
-        behindCall = 0;
+        indexAfterCall = 0;
         loader = null;
         log.end();
         snapshot.end();
@@ -216,7 +216,7 @@ final class LogReceiver
                 }
                 // A subscriber that began with the next command must get this one again if the listener throws.
                 nextIndex = records.index();
-                behindCall = nextIndex + 1;
+                indexAfterCall = nextIndex + 1;
                 try
                 {
                     listener.onCommand(records, buffer, records.commandOffset(), records.commandLength());
@@ -226,7 +226,7 @@ final class LogReceiver
                     fail(ex);
                     return;
                 }
-                behindCall = 0;
+                indexAfterCall = 0;
                 nextIndex = records.index() + 1;
                 records.count++;
             }
@@ -332,9 +332,9 @@ final class LogReceiver
             {
                 if (begin(position))
                 {
-                    behindCall = position + 1;
+                    indexAfterCall = position + 1;
                     loader.onEnd();
-                    behindCall = 0;
+                    indexAfterCall = 0;
                     loader = null;
                     isSnapshotDue = false;
                     nextIndex = position + 1;

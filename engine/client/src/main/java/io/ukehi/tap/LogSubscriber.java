@@ -21,24 +21,25 @@ import org.agrona.concurrent.NanoClock;
  *     }
  * }
  * }</pre>
- * A read model stores {@link #position()} together with what it makes of the commands, in one transaction, and begins
- * there after a restart. Then it contains each command exactly once.
+ * A read model stores {@link #position()} in the same transaction as the changes that it derives from the commands, and
+ * resumes there after a restart. It then reflects each command exactly once.
  * <p>
  * The subscriber reads from one member of the list in its settings, and from another one if that fails. It prefers a
- * member that does not lead; name only learners to keep the work away from all voters. It needs no session, and costs
- * the log nothing. A slow subscriber delays nobody.
+ * member that does not lead; name only learners to keep the work away from all voters. It needs no session, and adds no
+ * entries to the log. A slow subscriber delays nobody.
  * <p>
- * Changes that no command makes are not delivered: what a state machine does when a timer fires, or when a session
- * begins or ends.
+ * The subscriber does not deliver changes that have no command, which a state machine makes when a timer fires, or when
+ * a session begins or ends.
  * <p>
- * One thread uses a subscriber. It works only while it is polled. In the steady state it allocates nothing.
+ * Only one thread may use a subscriber. The subscriber works only while it is polled. In the steady state it allocates
+ * nothing.
  */
 public final class LogSubscriber implements AutoCloseable
 {
-    /** Instead of an index: from the command that is applied next. */
+    /** Pass this instead of an index to begin with the next command that the cluster applies. */
     public static final long NEXT = 0;
 
-    /** Bytes that may be on their way. */
+    /** Bytes that may be in flight. */
     private static final int WINDOW_LENGTH = 256 * 1024;
 
     private final NanoClock clock;
@@ -57,10 +58,10 @@ public final class LogSubscriber implements AutoCloseable
     /**
      * Opens a subscriber. It looks for a member while it is polled.
      *
-     * @param ctx       settings of a client; concluded here.
-     * @param fromIndex of the first command wanted, or {@link #NEXT}. An index beyond that of the next entry leads to
-     *                  {@link LogListener#onOtherHistory}.
-     * @return a subscriber, to be closed.
+     * @param ctx       the settings of a client. This method concludes them.
+     * @param fromIndex the index of the first command wanted, or {@link #NEXT}. An index beyond that of the next entry
+     *                  leads to {@link LogListener#onOtherHistory}.
+     * @return a subscriber, which the caller must close.
      * @throws io.ukehi.client.ClientConfigurationException if settings are wrong.
      * @throws UkehiClientException                         if there is no media driver.
      */
@@ -68,12 +69,12 @@ public final class LogSubscriber implements AutoCloseable
     {
         if (fromIndex < 0)
         {
-            throw new IllegalArgumentException("an index is 1 or more, or NEXT: " + fromIndex);
+            throw new IllegalArgumentException("fromIndex must be 1 or more, or NEXT: " + fromIndex);
         }
         return from(ctx, Position.ofIndex(fromIndex));
     }
 
-    /** As {@link #from(ClientContext, long)}, from the {@link #position()} of an earlier subscriber on. */
+    /** As {@link #from(ClientContext, long)}, but resumes at the {@link #position()} of an earlier subscriber. */
     public static LogSubscriber from(final ClientContext ctx, final Position from)
     {
         if (from.number() > 1)
@@ -94,16 +95,17 @@ public final class LogSubscriber implements AutoCloseable
     /**
      * Delivers what has arrived, and maintains the connection. Never waits.
      *
-     * @return work done, 0 if there was nothing.
+     * @return the amount of work done, 0 if there was none.
      * @throws LogGoneException     if the commands are no longer in the log, and the listener takes no snapshot.
      * @throws UkehiClientException if the subscriber is closed.
-     * @throws RuntimeException     or whatever else the listener throws. The same command then comes again.
+     * @throws RuntimeException     if the listener throws it; other throwables are passed on too. The same command is
+     *                              then delivered again.
      */
     public int poll(final LogListener to)
     {
         if (isPolling)
         {
-            throw new IllegalStateException("a listener does not poll");
+            throw new IllegalStateException("a listener must not poll the subscriber");
         }
         if (isClosed || link.transport.port.isClosed())
         {
@@ -132,7 +134,7 @@ public final class LogSubscriber implements AutoCloseable
     /**
      * Polls until something was delivered, or the time has passed. The thread sleeps meanwhile.
      *
-     * @param timeoutNs longest wait in nanoseconds.
+     * @param timeoutNs the longest time to wait, in nanoseconds.
      * @return whether something was delivered.
      */
     public boolean poll(final LogListener to, final long timeoutNs)
@@ -162,8 +164,9 @@ public final class LogSubscriber implements AutoCloseable
     }
 
     /**
-     * From where on a later subscriber continues. In {@link LogListener#onCommand} it is behind the present command.
-     * Unlike {@link #nextIndex()} it names its history, and you may store it in the middle of a snapshot.
+     * Returns the position at which a later subscriber resumes. Inside {@link LogListener#onCommand} it points after
+     * the current command. Unlike {@link #nextIndex()}, a position names the history that it belongs to, and you may
+     * store it in the middle of a snapshot.
      */
     public Position position()
     {
@@ -171,28 +174,32 @@ public final class LogSubscriber implements AutoCloseable
     }
 
     /**
-     * From where on a later subscriber continues: all commands before this index were delivered. It also passes entries
-     * that are no commands. {@link #NEXT} until a member has answered a subscriber that began there.
+     * Returns the index at which a later subscriber resumes: all commands before it were delivered. The index also
+     * advances over entries that are not commands. For a subscriber that began at {@link #NEXT}, it is {@link #NEXT}
+     * until a member has answered.
      */
     public long nextIndex()
     {
         return receiver.nextIndex();
     }
 
-    /** The member that is being read from; -1 while the subscriber looks for one. */
+    /** Returns the id of the member from which the subscriber reads; -1 while it looks for one. */
     public int memberId()
     {
         return link.memberId();
     }
 
-    /** What each member has answered last, a line for each, for people. */
+    /** Returns the latest answer of each member as readable text, one line for each member. */
     public String describeMembers()
     {
         return link.transport.members.describe(member -> member.remark) +
             Objects.requireNonNullElse(link.transport.port.keyProblems(), "");
     }
 
-    /** Idempotent. If a listener calls this, nothing more is delivered, and it takes effect at the end of the poll. */
+    /**
+     * Closes the subscriber. Further calls have no effect. If a listener calls this method, nothing more is delivered,
+     * and the subscriber closes at the end of the poll.
+     */
     @Override
     public void close()
     {

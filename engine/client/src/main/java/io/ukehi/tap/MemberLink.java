@@ -22,16 +22,21 @@ import org.agrona.concurrent.NanoClock;
 /**
  * A subscriber's connection to one member of its list. If that member is silent, refuses, or cannot be reached, the
  * next one has its turn. In the first round it passes over the leader and members that replay their log, because the
- * others have time. It stays with the members of its list, which may be there for this purpose. Owned by the thread
- * that uses the subscriber; times in nanoseconds.
+ * other members are less busy. It uses only the members of its list, since the user may have set those aside for
+ * subscribers. Owned by the thread that uses the subscriber; times in nanoseconds.
  */
 final class MemberLink implements ResponseHandler, LogReceiver.Link
 {
-    /** Factor for the interval in which a member is asked, and for the time after which it counts as silent. */
-    private static final int PATIENCE = 5;
+    /**
+     * The time that a member gets to connect and answer, in multiples of the mean of keep-alive interval and timeout.
+     */
+    private static final int CONNECT_FACTOR = 5;
 
-    /** Factor for the time after which a member without a leader is left. It may be cut off, or no longer a member. */
-    private static final int LEADERLESS_PATIENCE = 5;
+    /**
+     * The subscriber leaves a member that knows no leader for this many connect timeouts. That member may be cut off,
+     * or no longer a member.
+     */
+    private static final int LEADERLESS_FACTOR = 5;
 
     private static final long STRAY_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -50,7 +55,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     /** Indexes of the members that have had nothing for the subscriber since it received data. */
     private final BitSet empty = new BitSet();
     private long emptySinceNs;
-    /** Whose turn it is. The subscriber is connected if that member is open. */
+    /** The member whose turn it is. The subscriber is connected if that member is open. */
     private Member member;
     private boolean isAsked;
     private long sinceNs;
@@ -67,7 +72,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         this.owner = owner;
         named = ClusterIdentities.parse(ctx.clusterIdentity());
         clock = ctx.nanoClock();
-        connectNs = PATIENCE * (ctx.keepAliveIntervalNs() + ctx.keepAliveTimeoutNs()) / 2;
+        connectNs = CONNECT_FACTOR * (ctx.keepAliveIntervalNs() + ctx.keepAliveTimeoutNs()) / 2;
         sinceNs = clock.nanoTime();
         servedNs = sinceNs;
         transport = new ClientTransport(
@@ -113,7 +118,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         servedNs = member.isOpen && isLeaderKnown ? nowNs : servedNs;
         workCount += transport.doWork(!member.isOpen, nowNs);
         if (member.isOpen && !isLeaderKnown && members.count() > 1 &&
-            nowNs - leaderlessNs > LEADERLESS_PATIENCE * connectNs)
+            nowNs - leaderlessNs > LEADERLESS_FACTOR * connectNs)
         {
             leave("knows no leader", nowNs);
         }
@@ -204,8 +209,9 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
     }
 
     /**
-     * Whether another cluster has replaced the subscriber's. A minority of the list may have strayed, while the others
-     * restart. It counts only after a long time, because a restored cluster may also have fewer members.
+     * Whether another cluster has replaced the subscriber's. A minority of the list may have joined another cluster
+     * while the others restart, so a minority counts only after a long time. It must count then, because a restored
+     * cluster may have fewer members.
      */
     private boolean isSuccessor(final ConnectReplyDecoder reply)
     {
@@ -233,7 +239,7 @@ final class MemberLink implements ResponseHandler, LogReceiver.Link
         {
             case OK -> isFirstRound ? "leads" : null;
             case REDIRECT -> isFirstRound && reply.leaderId() <= 0 ? "knows no leader" : null;
-            case RECOVERING -> isFirstRound ? "still makes its state from its log" : null;
+            case RECOVERING -> isFirstRound ? "is still replaying its log" : null;
             case SESSION_LIMIT -> "has as many clients as it may (ukehi.session.limit)";
             case NOT_BEGUN -> "belongs to no cluster yet";
             default -> "answered " + code;

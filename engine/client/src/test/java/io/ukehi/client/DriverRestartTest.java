@@ -105,7 +105,7 @@ class DriverRestartTest
         assertEquals(UkehiClient.NOT_CONNECTED, offer(client));
         cluster.node(2).handler = FakeNode.ECHO;
         driver = launchDriver();
-        cluster.await(client, ends, "the reply to what was under way", () -> ends.has(second));
+        cluster.await(client, ends, "the reply to what was in flight", () -> ends.has(second));
         assertEquals(Outcome.COMMITTED, ends.of(second).outcome());
         assertEquals(sessionId, client.sessionId());
         assertEquals(1, client.stats().driversLost());

@@ -18,7 +18,7 @@ import org.agrona.concurrent.IdleStrategy;
  */
 public final class FakeCluster implements AutoCloseable, IdleStrategy
 {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     public final FakeNode[] nodes = new FakeNode[3];
     final MediaDriver driver;
@@ -106,7 +106,7 @@ public final class FakeCluster implements AutoCloseable, IdleStrategy
         final long startNs = System.nanoTime();
         while (!isSo.getAsBoolean())
         {
-            if (System.nanoTime() - startNs > PATIENCE_NS)
+            if (System.nanoTime() - startNs > TIMEOUT_NS)
             {
                 throw new AssertionError("in vain: " + what);
             }

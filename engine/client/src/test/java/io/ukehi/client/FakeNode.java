@@ -309,7 +309,7 @@ public final class FakeNode implements AutoCloseable
         {
             return;
         }
-        if (!seal.isSound(message, offset, length))
+        if (!seal.isValid(message, offset, length))
         {
             throw new AssertionError("a client's message has a checksum that is not its own");
         }
@@ -393,7 +393,7 @@ public final class FakeNode implements AutoCloseable
         send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }
 
-    /** Cuts off what later versions have appended to a message that is nothing but a block; returns its length. */
+    /** Removes what later versions have appended to a message that is nothing but a block; returns its length. */
     private int ofItsVersion(final int length, final int firstBlockLength)
     {
         if (!isOld)

@@ -102,7 +102,7 @@ class TwoClustersTest
             Consistency.LINEARIZABLE, 0, 0, buffer, 0, 8, new ExpandableArrayBuffer(), ends)).getMessage());
         assertEquals(List.of(), cluster.node(3).commands);
 
-        // Once that has been put right the client goes on, with the command that was under way.
+        // Once that has been put right the client goes on, with the command that was in flight.
         cluster.node(2).handler = FakeNode.ECHO;
         cluster.node(3).follow(2, 5);
         cluster.node(3).identity = ONE;

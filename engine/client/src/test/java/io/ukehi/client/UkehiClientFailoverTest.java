@@ -43,7 +43,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
     {
         final UkehiClient client = cluster.connect(
             cluster.context().keepAliveIntervalNs(MILLISECONDS.toNanos(60_000)));
-        cluster.await(client, ends, "a sign of life", () -> cluster.node(2).keepAliveCount > 0);
+        cluster.await(client, ends, "a keep-alive", () -> cluster.node(2).keepAliveCount > 0);
     }
 
     @Test
@@ -259,7 +259,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
     }
 
     @Test
-    void shouldNotTakeTheSignsOfLifeOfOthersForTheLeaders()
+    void shouldNotTakeTheKeepAlivesOfOthersForTheLeaders()
     {
         final UkehiClient client = cluster.connect(watchful().keepAliveTimeoutNs(MILLISECONDS.toNanos(150)));
         awaitStandby(client);

@@ -49,7 +49,7 @@ class UkehiClientQueryTest
     private void poll(final QueryListener listener)
     {
         cluster.idle(client.poll(
-            (id, outcome, code, index, token, buffer, offset, length) -> fail("no command is under way"), listener));
+            (id, outcome, code, index, token, buffer, offset, length) -> fail("no command is in flight"), listener));
     }
 
     @Test

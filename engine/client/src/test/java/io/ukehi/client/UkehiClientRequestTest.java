@@ -31,7 +31,7 @@ class UkehiClientRequestTest extends FakeClusterTest
         final ClientTimeoutException failure = assertThrows(ClientTimeoutException.class,
             () -> UkehiClient.connect(cluster.context().connectTimeoutNs(SECONDS.toNanos(2))));
         assertTrue(failure.getMessage().startsWith("no leader of cluster 7"), failure.getMessage());
-        assertTrue(failure.getMessage().contains("member 1: runs, but still makes its state"), failure.getMessage());
+        assertTrue(failure.getMessage().contains("member 1: runs, but is still replaying"), failure.getMessage());
         assertTrue(failure.getMessage().contains("member 2: runs, but does not lead"), failure.getMessage());
         assertTrue(failure.getMessage().contains("member 3: not connected"), failure.getMessage());
     }

@@ -382,8 +382,8 @@ class UkehiClientTest extends FakeClusterTest
     {
         final UkehiClient client = cluster.connect(cluster.context());
         final FakeNode node = cluster.node(2);
-        final byte[] sound = FakeNode.keepAlive(7, 3, node.clientId);
-        final byte[] flipped = sound.clone();
+        final byte[] valid = FakeNode.keepAlive(7, 3, node.clientId);
+        final byte[] flipped = valid.clone();
         flipped[20] ^= 1;
         node.sendRaw(flipped);
         node.sendRaw(FakeNode.keepAlive(8, 3, node.clientId));
@@ -392,13 +392,13 @@ class UkehiClientTest extends FakeClusterTest
         node.sendRaw(new byte[0]);
         node.sendRaw(new byte[31]);
         node.sendRaw(new byte[5000]);
-        final byte[] otherTemplate = sound.clone();
+        final byte[] otherTemplate = valid.clone();
         otherTemplate[2] = 3;
         node.sendRaw(otherTemplate);
-        final byte[] longBlock = sound.clone();
+        final byte[] longBlock = valid.clone();
         longBlock[0] = 25;
         node.sendRaw(longBlock);
-        node.sendRaw(Arrays.copyOf(sound, sound.length + 1));
+        node.sendRaw(Arrays.copyOf(valid, valid.length + 1));
         final Random random = new Random(3);
         for (int i = 0; i < 200; i++)
         {
@@ -406,7 +406,7 @@ class UkehiClientTest extends FakeClusterTest
             random.nextBytes(noise);
             node.sendRaw(noise);
         }
-        node.sendRaw(sound);
+        node.sendRaw(valid);
         final ClientStats stats = client.stats();
         cluster.await(client, ends, "all of it", () -> 210 == stats.dropped());
         assertEquals(1, stats.badChecksum());

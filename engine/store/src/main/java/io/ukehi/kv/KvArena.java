@@ -65,7 +65,10 @@ final class KvArena
     private static final int FREE = Integer.MIN_VALUE;
     /** Enough for the longest command and for the blocks that move after it. */
     private static final int SPARE_CHUNKS = 3;
-    /** Three moved bytes gain one at worst. With this many for each allocated byte, compaction stays ahead. */
+    /**
+     * In the worst case, moving three bytes frees one. If compaction moves this many bytes for each allocated byte, it
+     * keeps ahead of allocation.
+     */
     private static final int MOVES_PER_BYTE = 8;
 
     private final ChunksAhead memory = new ChunksAhead();
@@ -138,7 +141,7 @@ final class KvArena
 
     private void freeRest()
     {
-        cut(rest, (int)(restLimit - rest));
+        freeRemainder(rest, (int)(restLimit - rest));
         rest = restLimit;
     }
 
@@ -292,7 +295,7 @@ final class KvArena
     private void nextChunk()
     {
         final int number = spares.isEmpty() ? grow() : spares.popInt();
-        cut(bump, (int)(bumpLimit - bump));
+        freeRemainder(bump, (int)(bumpLimit - bump));
         fills[number] = 0;
         bump = (long)number << CHUNK_SHIFT;
         bumpLimit = bump + CHUNK_LENGTH;
@@ -309,7 +312,7 @@ final class KvArena
         return ++chunkCount;
     }
 
-    private void cut(final long address, final int length)
+    private void freeRemainder(final long address, final int length)
     {
         long at = address;
         int left = length;

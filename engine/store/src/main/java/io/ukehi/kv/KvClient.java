@@ -17,9 +17,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client of the key-value store with typed calls that wait for their result. Writes are commands in the replicated
- * log. Reads are queries without log entries. By default ({@link #consistency(Consistency, long)}) they see every write
- * that ended before they began.
+ * A typed client of the key-value store. Its calls wait for their result. Writes are commands in the replicated log.
+ * Reads are queries without log entries. By default ({@link #consistency(Consistency, long)}) they see every write that
+ * ended before they began.
  * <p>
  * Keys and values are bytes; those given as strings are UTF-8. All calls throw what {@link
  * UkehiClient#request(DirectBuffer, int, int, org.agrona.MutableDirectBuffer)} throws: {@link
@@ -28,9 +28,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * throw {@link IllegalArgumentException} for keys and values that are too long, and {@link KvException} if the store
  * refuses a command.
  * <p>
- * Threads may share it: each call waits for the one before. Meanwhile they must not use the {@link UkehiClient} below
- * it, which the caller closes. To send many commands without waiting, encode them with {@link KvCodec} and use {@link
- * UkehiClient#offer} and {@link UkehiClient#poll}.
+ * Threads may share a {@code KvClient}: each call waits until the previous one has returned. During a call, other
+ * threads must not use the underlying {@link UkehiClient}. The caller closes that client. To send many commands without
+ * waiting, encode them with {@link KvCodec} and use {@link UkehiClient#offer} and {@link UkehiClient#poll}.
  */
 public final class KvClient
 {
@@ -50,17 +50,17 @@ public final class KvClient
     /** Whether a call waits for its reply. The client may send its command at any time until then. */
     private boolean isWaiting;
 
-    /** Uses a client that has no other commands under way during a call. */
+    /** Creates a store client on a client that has no other commands in flight during a call. */
     public KvClient(final UkehiClient client)
     {
         this(client, null);
     }
 
     /**
-     * Uses a client that also has other commands under way.
+     * Creates a store client on a client that may have other commands in flight.
      *
-     * @param client to use.
-     * @param others called for other commands that end during a call.
+     * @param client the client that sends the commands and queries.
+     * @param others the listener for other commands that end during a call.
      */
     public KvClient(final UkehiClient client, final ReplyListener others)
     {
@@ -71,8 +71,8 @@ public final class KvClient
     /**
      * Sets the consistency of reads; {@link Consistency#LINEARIZABLE} by default.
      *
-     * @param readConsistency one of four; see {@link UkehiClient#offerQuery}.
-     * @param lagNs           for {@link Consistency#STALE}: greatest age of the state, in nanoseconds.
+     * @param readConsistency one of the four levels that {@link UkehiClient#offerQuery} explains.
+     * @param lagNs           the maximum age of the state in nanoseconds, for {@link Consistency#STALE}.
      * @return this.
      */
     public synchronized KvClient consistency(final Consistency readConsistency, final long lagNs)
@@ -89,7 +89,8 @@ public final class KvClient
     }
 
     /**
-     * How long a read waits for an answer from now on, in nanoseconds; 0, at first, for the client's message timeout.
+     * Sets how long a read waits for an answer, in nanoseconds. 0, the default, stands for the client's message
+     * timeout.
      *
      * @return this.
      */
@@ -115,12 +116,12 @@ public final class KvClient
     }
 
     /**
-     * Sets the value of a key, and removes the key after a time, at the same index of the log on every member, if no
-     * other command sets it before.
+     * Sets the value of a key that expires. Unless another command sets the key first, every member removes it when its
+     * time to live is over, at the same index of the log.
      *
      * @param ttlNs time to live in nanoseconds of cluster time, 1 to {@link KvTransaction#MAX_TTL_NS}.
      * @return the version written.
-     * @throws KvException as {@link #commit}.
+     * @throws KvException in the same cases as {@link #commit}.
      */
     public long put(final byte[] key, final byte[] value, final long ttlNs)
     {
@@ -134,7 +135,7 @@ public final class KvClient
     }
 
     /**
-     * Carries out several operations at once, if conditions hold.
+     * Executes a transaction: several operations that take effect atomically if the transaction's conditions hold.
      *
      * @throws KvException if the store has no room, or if a member of the cluster runs a version without transactions:
      *                     {@link KvStatus#MALFORMED}. In both cases nothing has changed.
@@ -189,7 +190,7 @@ public final class KvClient
         return reply.version();
     }
 
-    /** The value of a key; null if there is none. */
+    /** Returns the value of a key; null if there is none. */
     public byte[] get(final byte[] key)
     {
         final KvEntry entry = getEntry(key);
@@ -203,7 +204,7 @@ public final class KvClient
         return null == entry ? null : entry.valueText();
     }
 
-    /** The value of a key with its version; null if there is none. */
+    /** Returns the value of a key with its version; null if there is none. */
     public synchronized KvEntry getEntry(final byte[] key)
     {
         keyBuffer.wrap(key);
@@ -213,9 +214,10 @@ public final class KvClient
     }
 
     /**
-     * When a key expires: cluster time in nanoseconds since the epoch, which is close to the time of day.
+     * Returns when a key expires, in nanoseconds of cluster time since the epoch. Cluster time is close to the time of
+     * day.
      *
-     * @return 0 if it does not expire or has no value.
+     * @return the time, or 0 if the key does not expire or has no value.
      * @throws KvException if the member asked runs a version without keys that expire.
      */
     public synchronized long expiryNs(final byte[] key)
@@ -244,7 +246,7 @@ public final class KvClient
     /**
      * Sets the value of a key if its present value is the expected one.
      *
-     * @param key      of the value.
+     * @param key      the key whose value is set.
      * @param expected the present value, or null for none.
      * @param value    the value to set.
      * @return whether it was set.
@@ -286,13 +288,13 @@ public final class KvClient
     }
 
     /**
-     * Entries in the order of their keys' unsigned bytes. A result that is too long for one reply is fetched in several
-     * steps, and other clients' commands may come between them.
+     * Returns entries in the order of their keys, compared as unsigned bytes. A result that is too long for one reply
+     * is fetched in several steps, and other clients' commands may be applied between them.
      *
-     * @param from   first key wanted, or null for no bound.
-     * @param to     first key after the range, or null for no bound.
-     * @param prefix with which all keys begin, or null for any.
-     * @param limit  entries wanted at most, 1 or more.
+     * @param from   the first key wanted, or null for no bound.
+     * @param to     the first key after the range, or null for no bound.
+     * @param prefix the bytes with which all keys must begin, or null for any key.
+     * @param limit  the maximum number of entries, 1 or more.
      * @return a new list.
      */
     public List<KvEntry> scan(final byte[] from, final byte[] to, final byte[] prefix, final int limit)
@@ -340,13 +342,15 @@ public final class KvClient
         return entries;
     }
 
-    /** All entries whose keys begin with a prefix, at most {@code limit} of them. */
+    /** Returns the entries whose keys begin with a prefix, at most {@code limit} of them. */
     public List<KvEntry> scan(final String prefix, final int limit)
     {
         return scan(null, null, prefix.getBytes(UTF_8), limit);
     }
 
-    /** All entries from one key, inclusive, to another, exclusive, at most {@code limit} of them; null is no bound. */
+    /**
+     * Returns at most {@code limit} entries from one key, inclusive, to another, exclusive. Null stands for no bound.
+     */
     public List<KvEntry> scan(final String from, final String to, final int limit)
     {
         return scan(
@@ -355,17 +359,17 @@ public final class KvClient
 
     /**
      * Watches a key, or all keys that begin with a prefix: the listener receives every change that is committed from
-     * now on, in order and each once, also if the leader changes. The {@link UkehiClient} delivers them while it is
-     * polled, or waits for something. A change that a lock makes is one of its key.
+     * now on, in order and exactly once, even if the leader changes. The {@link UkehiClient} delivers the changes while
+     * it is polled, and during its calls that wait. A change of a lock counts as a change of its key.
      * <p>
-     * The first watch makes the cluster keep the changes of the store from then on, within the limit {@code
-     * ukehi.push.retention}, which costs each write a little.
+     * The first watch makes the cluster keep the changes of the store from then on, within the limit
+     * {@code ukehi.push.retention}. This makes each write a little slower.
      *
-     * @param key          to watch, or the prefix; an empty prefix for all keys.
-     * @param fromRevision of the first change wanted; 0 for the next one. To watch what a read has found: one more than
-     *                     its index ({@link UkehiClient#readIndex()}). A revision beyond the next one leads to {@link
-     *                     KvWatchListener#onOtherHistory}.
-     * @return the watch, to be closed if no more changes are wanted.
+     * @param key          the key to watch, or the prefix. An empty prefix matches all keys.
+     * @param fromRevision the revision of the first change wanted; 0 for the next change. To get all changes after a
+     *                     read, pass its index ({@link UkehiClient#readIndex()}) plus 1. A revision beyond the next one
+     *                     leads to {@link KvWatchListener#onOtherHistory}.
+     * @return the watch. Close it when you want no more changes.
      * @throws KvException if not all members know watches yet, because the cluster is being upgraded.
      */
     public KvWatch watch(
@@ -374,7 +378,7 @@ public final class KvClient
         return watch(key, isPrefix, Position.ofIndex(fromRevision), listener);
     }
 
-    /** As {@link #watch(byte[], boolean, long, KvWatchListener)}, from an earlier {@link KvWatch#position()} on. */
+    /** As {@link #watch(byte[], boolean, long, KvWatchListener)}, but resumes at a {@link KvWatch#position()}. */
     public synchronized KvWatch watch(
         final byte[] key, final boolean isPrefix, final Position from, final KvWatchListener listener)
     {
@@ -425,9 +429,9 @@ public final class KvClient
      * Acquires a lock if it is free. Its holder is the client's session. If the holder asks again, it keeps its token,
      * and its lease begins again. So threads that share a client do not exclude each other.
      *
-     * @param name    of the lock: a key of the store that has no other value.
-     * @param leaseNs after which the lock is free again, in nanoseconds of cluster time, 1 to
-     *                {@link KvCodec#MAX_LEASE_NS}. It is free earlier if it is released, or the session ends.
+     * @param name    the name of the lock: a key of the store that has no other value.
+     * @param leaseNs the time after which the lock is free again, in nanoseconds of cluster time, 1 to
+     *                {@link KvCodec#MAX_LEASE_NS}. The lock is free earlier if it is released, or the session ends.
      * @return the lock with its fencing token, or null if another session holds it.
      */
     public synchronized KvLock acquire(final String name, final long leaseNs)

@@ -68,12 +68,13 @@ import org.agrona.MutableDirectBuffer;
  * and SCAN return it, and DELETE breaks it.
  * <p>
  * A <b>TXN</b> has several keys: see {@link KvTransaction}. EXPIRY is a query only. Its reply has the version of the
- * value, and as value the cluster time at which the key expires (i64, 0: never).
+ * value, and its value is the cluster time at which the key expires (i64, 0: never).
  * <p>
  * The <b>version</b> of a value is the log index of the command that wrote it, so no other value of its key has it. The
- * version in a reply depends on the command. GET, and CAS that found another value: that of the value in the reply, 0
- * if there is none. PUT, and CAS that succeeded: the new one. DELETE: the removed one. SCAN: the log index of the scan,
- * or for a query that of the last applied entry. DIGEST: the digest of the whole store.
+ * version in a reply depends on the command. For GET, and for a CAS that found another value, it is the version of the
+ * value in the reply, 0 if there is none. For PUT, and for a CAS that succeeded, it is the new version, and for DELETE
+ * that of the removed value. For SCAN it is the log index of the scan, or in a query that of the last applied entry.
+ * For DIGEST it is the digest of the whole store.
  * <p>
  * A <b>scan</b> visits keys in unsigned byte order, from {@code from}, inclusive, to {@code to}, exclusive, and only
  * those that begin with {@code prefix}. An empty bound is no bound. The scan ends early (SCAN_TRUNCATED) after {@code
@@ -118,7 +119,7 @@ public final class KvCodec
     /** No value has this version: log indexes begin at 1. */
     public static final long NO_VERSION = 0;
 
-    /** Longest key in bytes; the shortest has one. */
+    /** Maximum length of a key in bytes. A key has at least one byte. */
     public static final int MAX_KEY_LENGTH = 4096;
 
     /** Longest command and longest reply in bytes: 1 MiB less room for headers. */
@@ -128,8 +129,8 @@ public final class KvCodec
     public static final int MAX_REPLY_LENGTH = MAX_COMMAND_LENGTH;
 
     /**
-     * Longest value in bytes. With the longest key it fits into a command and into the reply to a scan. A CAS with two
-     * such values does not fit, but one that expects a version does.
+     * Longest value in bytes. Together with the longest key, such a value fits into a command and into the reply to a
+     * scan. A CAS with two such values does not fit, but one that expects a version does.
      */
     public static final int MAX_VALUE_LENGTH = 1024 * 1024 - 8 * 1024;
 
@@ -178,7 +179,7 @@ public final class KvCodec
     {
     }
 
-    /** Length in bytes of a DIGEST. */
+    /** Returns the length of a DIGEST in bytes. */
     public static int digestLength()
     {
         return KEY_OFFSET;
@@ -191,32 +192,32 @@ public final class KvCodec
         return KEY_OFFSET;
     }
 
-    /** Writes a WATCH: changes are published from now on. Returns its length. */
+    /** Writes a WATCH, which makes the store publish its changes from then on. Returns the command's length. */
     public static int encodeWatch(final MutableDirectBuffer buffer, final int offset)
     {
         putHead(buffer, offset, OP_WATCH, 0, 0);
         return KEY_OFFSET;
     }
 
-    /** Length in bytes of a PUT. */
+    /** Returns the length of a PUT in bytes. */
     public static int putLength(final int keyLength, final int valueLength)
     {
         return PUT_KEY_OFFSET + keyLength + valueLength;
     }
 
-    /** Length in bytes of a GET or a DELETE of a key. */
+    /** Returns the length of a GET or a DELETE in bytes. */
     public static int keyCommandLength(final int keyLength)
     {
         return KEY_OFFSET + keyLength;
     }
 
-    /** Length in bytes of a CAS. {@code expectedLength} is 8 for a version and 0 for no value. */
+    /** Returns the length of a CAS in bytes. {@code expectedLength} is 8 for a version and 0 for no value. */
     public static int casLength(final int keyLength, final int expectedLength, final int valueLength)
     {
         return CAS_KEY_OFFSET + keyLength + expectedLength + valueLength;
     }
 
-    /** Length in bytes of a SCAN with these bounds. */
+    /** Returns the length in bytes of a SCAN with these bounds. */
     public static int scanLength(final int fromLength, final int toLength, final int prefixLength)
     {
         return SCAN_FROM_OFFSET + fromLength + toLength + prefixLength;
@@ -225,14 +226,14 @@ public final class KvCodec
     /**
      * Writes a PUT: sets the value of a key.
      *
-     * @param buffer      to write to.
-     * @param offset      of the command in it.
+     * @param buffer      the buffer to write to.
+     * @param offset      the offset of the command in that buffer.
      * @param key         holds the key.
-     * @param keyOffset   of the key.
-     * @param keyLength   1 to {@link #MAX_KEY_LENGTH}.
+     * @param keyOffset   the offset of the key.
+     * @param keyLength   the length of the key, 1 to {@link #MAX_KEY_LENGTH}.
      * @param value       holds the value.
-     * @param valueOffset of the value.
-     * @param valueLength 0 to {@link #MAX_VALUE_LENGTH}.
+     * @param valueOffset the offset of the value.
+     * @param valueLength the length of the value, 0 to {@link #MAX_VALUE_LENGTH}.
      * @return length of the command in bytes.
      * @throws IllegalArgumentException if a length is out of range.
      */
@@ -250,7 +251,7 @@ public final class KvCodec
         return putLength(keyLength, valueLength);
     }
 
-    /** Writes a GET: asks for the value of a key. Arguments, result and errors as of {@link #encodePut}. */
+    /** Writes a GET: asks for the value of a key. Arguments, result and exceptions are as in {@link #encodePut}. */
     public static int encodeGet(
         final MutableDirectBuffer buffer, final int offset,
         final DirectBuffer key, final int keyOffset, final int keyLength)
@@ -258,7 +259,7 @@ public final class KvCodec
         return encodeKeyCommand(buffer, offset, OP_GET, key, keyOffset, keyLength);
     }
 
-    /** Writes a DELETE: removes a key and its value. Arguments, result and errors as of {@link #encodePut}. */
+    /** Writes a DELETE: removes a key and its value. Arguments, result and exceptions are as in {@link #encodePut}. */
     public static int encodeDelete(
         final MutableDirectBuffer buffer, final int offset,
         final DirectBuffer key, final int keyOffset, final int keyLength)
@@ -267,7 +268,7 @@ public final class KvCodec
     }
 
     /**
-     * Writes a CAS that sets the value of a key if there is none. Arguments, result and errors as of
+     * Writes a CAS that sets the value of a key if there is none. Arguments, result and exceptions are as in
      * {@link #encodePut}.
      */
     public static int encodeCasAbsent(
@@ -279,9 +280,9 @@ public final class KvCodec
     }
 
     /**
-     * Writes a CAS that sets the value of a key if the present one is equal to the expected one, which has {@code
-     * expectedLength} bytes, 0 to {@link #MAX_VALUE_LENGTH}. The whole command must be within {@link
-     * #MAX_COMMAND_LENGTH}. Further arguments, result and errors as of {@link #encodePut}.
+     * Writes a CAS that sets the value of a key if the present one is equal to the expected one, which has
+     * {@code expectedLength} bytes, 0 to {@link #MAX_VALUE_LENGTH}. The whole command must be within
+     * {@link #MAX_COMMAND_LENGTH}. The other arguments, the result and the exceptions are as in {@link #encodePut}.
      */
     public static int encodeCas(
         final MutableDirectBuffer buffer, final int offset,
@@ -296,8 +297,8 @@ public final class KvCodec
     }
 
     /**
-     * Writes a CAS that sets the value of a key if the present one has a version, which an earlier reply has told.
-     * Further arguments, result and errors as of {@link #encodePut}.
+     * Writes a CAS that sets the value of a key if the present one has the given version, which comes from an earlier
+     * reply. The other arguments, the result and the exceptions are as in {@link #encodePut}.
      */
     public static int encodeCasVersion(
         final MutableDirectBuffer buffer, final int offset,
@@ -314,20 +315,21 @@ public final class KvCodec
     /**
      * Writes a SCAN. Each bound is 0 (none) to {@link #MAX_KEY_LENGTH} bytes long.
      *
-     * @param buffer       to write to.
-     * @param offset       of the command in it.
+     * @param buffer       the buffer to write to.
+     * @param offset       the offset of the command in that buffer.
      * @param flags        0 or {@link #SCAN_AFTER_FROM}.
-     * @param limit        entries wanted at most, 1 or more.
-     * @param byteLimit    bytes of entries wanted at most, 1 or more. The longest reply limits them in any case.
+     * @param limit        the maximum number of entries, 1 or more.
+     * @param byteLimit    the maximum length of all entries in bytes, 1 or more. The maximum length of a reply limits
+     *                     them in any case.
      * @param from         holds the first key wanted.
-     * @param fromOffset   of the first key.
-     * @param fromLength   of the first key.
+     * @param fromOffset   the offset of the first key.
+     * @param fromLength   the length of the first key.
      * @param to           holds the first key after the range.
-     * @param toOffset     of that key.
-     * @param toLength     of that key.
+     * @param toOffset     the offset of that key.
+     * @param toLength     the length of that key.
      * @param prefix       holds the bytes with which every key begins.
-     * @param prefixOffset of the prefix.
-     * @param prefixLength of the prefix.
+     * @param prefixOffset the offset of the prefix.
+     * @param prefixLength the length of the prefix.
      * @return length of the command in bytes.
      * @throws IllegalArgumentException if a length or a limit is out of range.
      */
@@ -343,7 +345,7 @@ public final class KvCodec
         if (limit < 1 || byteLimit < 1 || 0 != (flags & ~SCAN_AFTER_FROM))
         {
             throw new IllegalArgumentException(
-                "limits begin at 1 and flags are 0 or 1: " + limit + ", " + byteLimit + ", " + flags);
+                "limits must be 1 or more, and flags 0 or 1: " + limit + ", " + byteLimit + ", " + flags);
         }
         putHead(buffer, offset, OP_SCAN, flags, fromLength);
         buffer.putInt(offset + SCAN_LIMIT_OFFSET, limit, LITTLE_ENDIAN);
@@ -358,10 +360,11 @@ public final class KvCodec
     }
 
     /**
-     * Writes an ACQUIRE: acquires a free lock.
+     * Writes an ACQUIRE: acquires a free lock. The other arguments, the result and the exceptions are as in
+     * {@link #encodePut}.
      *
-     * @param leaseNs after which the lock is free again, 1 to {@link #MAX_LEASE_NS} nanoseconds of cluster time.
-     *                Further arguments, result and errors as of {@link #encodePut}.
+     * @param leaseNs the time after which the lock is free again, 1 to {@link #MAX_LEASE_NS} nanoseconds of cluster
+     *                time.
      */
     public static int encodeAcquire(
         final MutableDirectBuffer buffer, final int offset,
@@ -378,8 +381,8 @@ public final class KvCodec
     /**
      * Writes a RENEW: renews the lease of a lock that the session holds.
      *
-     * @param token   of the acquisition.
-     * @param leaseNs as of {@link #encodeAcquire}.
+     * @param token   the fencing token with which the lock was acquired.
+     * @param leaseNs the new lease, as in {@link #encodeAcquire}.
      */
     public static int encodeRenew(
         final MutableDirectBuffer buffer, final int offset,
@@ -397,7 +400,7 @@ public final class KvCodec
     /**
      * Writes a RELEASE: gives up a lock.
      *
-     * @param token of the acquisition.
+     * @param token the fencing token with which the lock was acquired.
      */
     public static int encodeRelease(
         final MutableDirectBuffer buffer, final int offset,

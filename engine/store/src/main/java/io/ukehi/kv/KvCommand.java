@@ -5,15 +5,15 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * A command of the key-value store as it stands in the log, for programs that follow the log with a {@code
- * LogSubscriber}. Whether a {@code cas}, a {@code txn} or a lock command has changed anything depends on the state. A
- * {@link KvWatch} delivers all changes, also those of keys that expire.
+ * A command of the key-value store as it is stored in the log, for programs that follow the log with a
+ * {@code LogSubscriber}. Whether a {@code cas}, a {@code txn} or a lock command has changed anything depends on the
+ * state. A {@link KvWatch} delivers all changes, also those of keys that expire.
  *
- * @param operation {@code put}, {@code delete}, {@code cas} and so on; {@code unknown} for what this version cannot
- *                  read.
- * @param key       empty if the command has none, or several as a {@code txn}.
- * @param value     that it writes; null if it writes none.
- * @param parts     what a {@code txn} does if all its conditions hold; empty for others.
+ * @param operation {@code put}, {@code delete}, {@code cas} and so on; {@code unknown} for a command that this version
+ *                  cannot read.
+ * @param key       the command's key; empty if it has none, or several as a {@code txn} has.
+ * @param value     the value that the command writes; null if it writes none.
+ * @param parts     the operations that a {@code txn} executes if all its conditions hold; empty for other commands.
  */
 public record KvCommand(String operation, byte[] key, byte[] value, List<KvCommand> parts)
 {

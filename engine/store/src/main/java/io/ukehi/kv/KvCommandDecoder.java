@@ -59,7 +59,7 @@ final class KvCommandDecoder
         {
             case KvCodec.OP_PUT -> wrapPut(offset, length);
             case KvCodec.OP_GET, KvCodec.OP_DELETE -> wrapKeyCommand(offset, length, KvCodec.KEY_OFFSET);
-            // As a command it is refused like by members that do not know it.
+            // In a command it is refused, in the same way as by members that do not know it.
             case KvCodec.OP_EXPIRY ->
                 KvStatus.OK == wrapKeyCommand(offset, length, KvCodec.KEY_OFFSET) ? KvStatus.OK : KvStatus.MALFORMED;
             case KvCodec.OP_CAS -> wrapCas(offset, length);

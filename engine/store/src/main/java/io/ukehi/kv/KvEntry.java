@@ -6,19 +6,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A key with its value, as the store had it at one moment. The arrays belong to the caller.
  *
- * @param key     of the entry.
- * @param value   of the key.
- * @param version log index of the command that wrote it.
+ * @param key     the key.
+ * @param value   the key's value.
+ * @param version the log index of the command that wrote the value.
  */
 public record KvEntry(byte[] key, byte[] value, long version)
 {
-    /** The key, taken for UTF-8. */
+    /** Returns the key, decoded as UTF-8. */
     public String keyText()
     {
         return new String(key, StandardCharsets.UTF_8);
     }
 
-    /** The value, taken for UTF-8. */
+    /** Returns the value, decoded as UTF-8. */
     public String valueText()
     {
         return new String(value, StandardCharsets.UTF_8);

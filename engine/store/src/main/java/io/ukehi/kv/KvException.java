@@ -1,6 +1,6 @@
 package io.ukehi.kv;
 
-/** The store has refused a command, which has changed nothing. */
+/** Thrown if the store has refused a command. The command has changed nothing. */
 public final class KvException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class KvException extends RuntimeException
         this.status = status;
     }
 
-    /** {@link KvStatus}. */
+    /** Returns the reason, which is a constant of {@link KvStatus}. */
     public int status()
     {
         return status;

@@ -4,10 +4,10 @@ import io.ukehi.statemachine.Services;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Removes keys whose time to live is over. An index has them by the cluster time at which they expire. One timer of the
- * engine is set to the first of them, removes one key, and is set again. So an entry that fires timers removes as many
- * keys as it may fire timers, however many expire at once. Owned by the duty-cycle thread; allocates nothing on the
- * heap.
+ * Removes keys whose time to live is over. An index orders them by the cluster time at which they expire. One timer of
+ * the engine is set to the first of them, removes one key, and is set again. So an entry that fires timers removes as
+ * many keys as it may fire timers, however many expire at once. Owned by the duty-cycle thread; allocates nothing on
+ * the heap.
  */
 final class KvExpiry
 {

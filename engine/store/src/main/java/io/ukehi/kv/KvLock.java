@@ -1,14 +1,14 @@
 package io.ukehi.kv;
 
 /**
- * A lock that was acquired. Its holder needs the token to renew and release it, and shows it to every resource that it
+ * A lock that was acquired. Its holder needs the token to renew and release it, and passes it to every resource that it
  * writes to.
  *
- * @param name           key of the lock.
- * @param token          fencing token of the acquisition: greater than that of every holder before.
- * @param leaseEndTimeNs cluster time at which the lock is free again unless it is renewed, in nanoseconds since the
- *                       epoch. This is the cluster's clock. A holder with its own clock counts from its request (see
- *                       {@link LeaderLease}).
+ * @param name           the key of the lock.
+ * @param token          the fencing token of this acquisition, which is greater than that of every earlier holder.
+ * @param leaseEndTimeNs the cluster time at which the lock is free again unless it is renewed, in nanoseconds since the
+ *                       epoch. A holder must not compare it with its own clock, but count the lease from the time of
+ *                       its request (see {@link LeaderLease}).
  */
 public record KvLock(String name, long token, long leaseEndTimeNs)
 {

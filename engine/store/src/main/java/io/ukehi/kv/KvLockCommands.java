@@ -4,9 +4,9 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 
 /**
- * The rules of locks. A lock is free if its key has no value, or if cluster time has reached the end of its lease. The
- * session that acquires it holds it under the fencing token of that command, which is greater than the tokens of all
- * earlier holders. Renewing and releasing need this token.
+ * Executes the commands for locks. A lock is free if its key has no value, or if cluster time has reached the end of
+ * its lease. The session that acquires it holds it under the fencing token of that command, which is greater than the
+ * tokens of all earlier holders. Renewing and releasing need this token.
  * <p>
  * Time is the cluster time of the command, so all replicas decide the same. Owned by the duty-cycle thread.
  */

@@ -6,8 +6,8 @@ import io.ukehi.internal.assertion.Invariant;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads a reply of the key-value store in place; {@link KvCodec} describes the bytes. Valid as long as the buffer does
- * not change. Owned by one thread; allocates nothing.
+ * Reads a reply of the key-value store in place; {@link KvCodec} describes the bytes. The results are valid as long as
+ * the buffer does not change. A decoder is for one thread, and allocates nothing.
  * <pre>{@code
  * if (reply.wrap(buffer, offset, length) && KvStatus.OK == reply.status())
  * {
@@ -35,9 +35,9 @@ public final class KvReplyDecoder
     /**
      * Reads a reply, and checks all of its lengths.
      *
-     * @param replyBuffer that holds the reply.
-     * @param replyOffset of the reply.
-     * @param length      of the reply in bytes.
+     * @param replyBuffer the buffer that holds the reply.
+     * @param replyOffset the offset of the reply.
+     * @param length      the length of the reply in bytes.
      * @return whether the reply is valid. If not, no other method may be called.
      */
     public boolean wrap(final DirectBuffer replyBuffer, final int replyOffset, final int length)
@@ -72,19 +72,19 @@ public final class KvReplyDecoder
         return length - KvCodec.REPLY_HEADER_LENGTH == count;
     }
 
-    /** The buffer that contains keys and values. */
+    /** Returns the buffer that contains keys and values. */
     public DirectBuffer buffer()
     {
         return buffer;
     }
 
-    /** {@link KvStatus}. */
+    /** Returns how the command ended, which is a constant of {@link KvStatus}. */
     public int status()
     {
         return buffer.getByte(offset + KvCodec.REPLY_STATUS_OFFSET) & 0xFF;
     }
 
-    /** The operation of the command, {@link KvCodec#OP_GET} and so on. */
+    /** Returns the operation of the command, {@link KvCodec#OP_GET} and so on. */
     public int op()
     {
         return buffer.getByte(offset + KvCodec.REPLY_OP_OFFSET) & 0xFF;
@@ -97,8 +97,8 @@ public final class KvReplyDecoder
     }
 
     /**
-     * Version of the current entry of a scan. For other operations see {@link KvCodec}. {@link KvCodec#NO_VERSION} if
-     * there is none.
+     * Returns the version of a scan's current entry, or {@link KvCodec#NO_VERSION} if there is none. {@link KvCodec}
+     * describes the version in the replies to other operations.
      */
     public long version()
     {
@@ -111,39 +111,41 @@ public final class KvReplyDecoder
         return isExpiring;
     }
 
-    /** Offset of the current entry's key in {@link #buffer()}. */
+    /** Returns the offset of the current entry's key in {@link #buffer()}. */
     public int keyOffset()
     {
         return keyOffset;
     }
 
-    /** Length of the current entry's key in bytes; 0 in a reply without entries. */
+    /** Returns the length of the current entry's key in bytes; 0 in a reply without entries. */
     public int keyLength()
     {
         return keyLength;
     }
 
-    /** Offset of the value, or of the current entry's value, in {@link #buffer()}. */
+    /** Returns the offset of the value, or of the current entry's value, in {@link #buffer()}. */
     public int valueOffset()
     {
         return valueOffset;
     }
 
-    /** Length of the value, or of the current entry's value, in bytes; 0 if there is none. */
+    /** Returns the length of the value, or of the current entry's value, in bytes; 0 if there is none. */
     public int valueLength()
     {
         return valueLength;
     }
 
-    /** Entries of a scan or a transaction that {@link #nextEntry()} has not visited yet; 0 in other replies. */
+    /**
+     * Returns how many entries of a scan or a transaction {@link #nextEntry()} has not visited yet; 0 in other replies.
+     */
     public int entriesLeft()
     {
         return entriesLeft;
     }
 
     /**
-     * Moves to the next entry, at first to the first one. At the end it stays on the last one and returns
-     * false.
+     * Moves to the next entry; the first call moves to the first entry. If there is no further entry, the decoder stays
+     * on the last one, and this method returns false.
      */
     public boolean nextEntry()
     {

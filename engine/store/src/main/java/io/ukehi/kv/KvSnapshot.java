@@ -127,7 +127,7 @@ final class KvSnapshot implements SnapshotTask
     {
         if (length < KvRecord.KEY_OFFSET || length > KvArena.MAX_BLOCK_LENGTH)
         {
-            throw new IllegalArgumentException("a snapshot's record of " + length + " bytes cannot be");
+            throw new IllegalArgumentException("a snapshot's record has the invalid length " + length);
         }
         final long record = arena.allocate(length);
         final UnsafeBuffer chunk = arena.chunk(record);
@@ -145,7 +145,7 @@ final class KvSnapshot implements SnapshotTask
         final long found = store.tree().locate(chunk, at + KvRecord.KEY_OFFSET, keyLength);
         if (hash != KvRecord.hash(chunk, at) || KvArena.NULL != found)
         {
-            throw new IllegalArgumentException("a snapshot's record is not what was written");
+            throw new IllegalArgumentException("a snapshot's record has a wrong hash, or repeats a key");
         }
         store.tree().insert(record);
         store.onLoaded(record, hash, KvRecord.version(chunk, at));

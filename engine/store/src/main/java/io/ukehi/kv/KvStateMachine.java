@@ -14,32 +14,33 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A replicated map from keys to values, ordered by the bytes of the keys, off heap. {@link KvCodec} describes its
- * commands and replies.
+ * A replicated map from keys to values, which is ordered by the bytes of the keys and kept off the heap.
+ * {@link KvCodec} describes its commands and replies.
  * <p>
  * Commands come from clients. Every replica answers an invalid one, or one with a key or value that is too long, in the
  * same way, and changes nothing. The size of the store is limited: a command that would make it larger is refused with
  * {@link KvStatus#FULL}, while reads and deletes continue. The limit applies to {@link #usedBytes()}, which depends on
- * the content alone, so that all replicas refuse the same command. The members agree on the limit, by the member with
- * the least memory. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice the limit and
- * 10 MiB. That includes the old values that a snapshot still needs: commands wait if there is no room for more of them.
+ * the content alone, so that all replicas refuse the same command. The members agree on one limit, which is that of the
+ * member with the least memory. The real memory ({@link #memoryBytes()}) is usually a little more, and at most twice
+ * the limit plus 10 MiB. That includes the old values that a snapshot still needs: commands wait if there is no room
+ * for more of them.
  * <p>
- * A node that serves it allows replies of {@link KvCodec#MAX_REPLY_LENGTH}. All methods are called by the duty-cycle
- * thread. A command takes O(log n) plus its bytes, a scan its reply's bytes; nothing is allocated on the heap, except a
- * few objects for each 2 MiB by which the store grows.
+ * A node that runs the store must allow replies of {@link KvCodec#MAX_REPLY_LENGTH}. All methods are called by the
+ * duty-cycle thread. A command takes O(log n) time plus the time to copy its bytes, or for a scan those of its reply.
+ * Nothing is allocated on the heap, except a few objects for each 2 MiB by which the store grows.
  */
 public final class KvStateMachine implements StateMachine
 {
-    /** No limit. */
+    /** The limit of a store that may grow without bound. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
     /**
      * Bytes that an entry counts in addition to key and value: about the length of its header and its slot. If the key
-     * expires, it and this number count twice.
+     * expires, its length and this number count twice.
      */
     public static final int ENTRY_OVERHEAD = 64;
 
-    /** First version of the rules with WATCH, TXN and keys that expire. */
+    /** First state machine version with WATCH, TXN and keys that expire. */
     private static final int WATCH_RULES = 1;
 
     // Digest of an empty store. It must not be 0, which means "no digest".
@@ -65,19 +66,21 @@ public final class KvStateMachine implements StateMachine
     /** Highest version of any record that was ever written. */
     private long lastVersion = 0;
 
-    /** A store that may use all direct memory of this process, or its share if the member has several groups. */
+    /**
+     * Creates a store that may use all direct memory of this process, or its share if the member has several groups.
+     */
     public KvStateMachine()
     {
         this(1, UNBOUNDED);
     }
 
     /**
-     * A store with a given limit.
+     * Creates a store with a given limit.
      *
-     * @param maxUsedBytes limit of {@link #usedBytes()}, 0 or more; {@link #UNBOUNDED} for none, but then a node that
-     *                     runs out of memory ends. The lowest limit of all members applies. If a cluster is upgraded
-     *                     from a version without this agreement, all members must have the same limit until each has
-     *                     taken a snapshot after the upgrade.
+     * @param maxUsedBytes the limit of {@link #usedBytes()}, 0 or more. {@link #UNBOUNDED} sets no limit, but then a
+     *                     node stops when it runs out of memory. The lowest limit of all members applies. If a cluster
+     *                     is upgraded from a version whose members do not agree on a limit, all members must have the
+     *                     same limit until each has taken a snapshot after the upgrade.
      */
     public KvStateMachine(final long maxUsedBytes)
     {
@@ -96,9 +99,9 @@ public final class KvStateMachine implements StateMachine
     }
 
     /**
-     * One of several stores that share the direct memory of this process, as when a whole cluster runs in it.
+     * Creates one of several stores that share the direct memory of this process, as when a whole cluster runs in it.
      *
-     * @param stores number of stores, 1 or more.
+     * @param stores the number of stores, 1 or more.
      */
     public static KvStateMachine oneOf(final int stores)
     {
@@ -162,7 +165,7 @@ public final class KvStateMachine implements StateMachine
         int status = command.wrap(buffer, offset, length);
         if (KvStatus.OK == status && KvCodec.OP_TXN == command.op && header.rulesVersion() < WATCH_RULES)
         {
-            // As members answer that do not know it.
+            // Members that do not know this operation give the same answer.
             status = KvStatus.MALFORMED;
         }
         if (KvStatus.OK != status)
@@ -184,7 +187,7 @@ public final class KvStateMachine implements StateMachine
             case KvCodec.OP_WATCH -> onWatch(header, reply);
             case KvCodec.OP_TXN -> transactions.onTransaction(header, buffer, offset, length, reply);
             case KvCodec.OP_EXPIRY -> answer(reply, KvStatus.MALFORMED, KvCodec.NO_VERSION);
-            default -> throw new IllegalStateException("a decoded command has a known operation: " + command.op);
+            default -> throw new IllegalStateException("the decoder has accepted the unknown operation " + command.op);
         }
         expiry.setTimer();
         arena.compact(blocks);
@@ -228,9 +231,9 @@ public final class KvStateMachine implements StateMachine
     }
 
     /**
-     * The sum of a 64-bit hash over each key with its value and the time at which it expires: equal on replicas with
-     * equal content, regardless of their history. It leaves out versions, which follow from the log. Never 0; takes no
-     * time.
+     * Returns the sum of the 64-bit hashes of all entries, each over the key, its value and the time at which it
+     * expires. The sum is equal on replicas with equal content, regardless of their history. It leaves out versions,
+     * which follow from the log. It is never 0, and takes constant time.
      */
     @Override
     public long stateDigest()
@@ -246,7 +249,7 @@ public final class KvStateMachine implements StateMachine
         return snapshot;
     }
 
-    /** True, except while the old values that a snapshot still needs fill the memory. */
+    /** Returns true, except while the old values that a snapshot still needs fill the memory. */
     @Override
     public boolean isAppliedDuringSnapshot()
     {
@@ -300,19 +303,22 @@ public final class KvStateMachine implements StateMachine
         arena.close();
     }
 
-    /** Number of keys. */
+    /** Returns the number of keys. */
     public long size()
     {
         return tree.size();
     }
 
-    /** Bytes of all keys and values, and {@link #ENTRY_OVERHEAD} for each pair. The limit applies to this number. */
+    /**
+     * Returns the bytes of all keys and values, plus {@link #ENTRY_OVERHEAD} for each pair. The limit applies to this
+     * number.
+     */
     public long usedBytes()
     {
         return usedBytes;
     }
 
-    /** Bytes of direct memory that the store uses. May differ between replicas. */
+    /** Returns the bytes of direct memory that the store uses. The number may differ between replicas. */
     public long memoryBytes()
     {
         return arena.capacity();

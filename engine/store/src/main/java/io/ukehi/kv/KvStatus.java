@@ -3,7 +3,7 @@ package io.ukehi.kv;
 /** How a command of the key-value store ended: the first byte of every reply. Values are never reused. */
 public final class KvStatus
 {
-    /** Done. */
+    /** The command has succeeded. */
     public static final int OK = 0;
 
     /** There is no value under the key. */
@@ -18,7 +18,7 @@ public final class KvStatus
     /** The store is full; see {@link KvStateMachine}. Nothing has changed. Deletions make room. */
     public static final int FULL = 4;
 
-    /** The bytes are no valid command. Nothing has changed. */
+    /** The bytes are not a valid command. Nothing has changed. */
     public static final int MALFORMED = 5;
 
     /** Another session holds the lock; the reply has its token and the end of its lease. */
@@ -27,7 +27,7 @@ public final class KvStatus
     /** The lock is not held under that token by that session, or its lease has run out. Nothing has changed. */
     public static final int NOT_HELD = 7;
 
-    /** There is a value under the key that is no lock. Nothing has changed. */
+    /** The key has a value that is not a lock. Nothing has changed. */
     public static final int NOT_A_LOCK = 8;
 
     private static final String[] NAMES = {
@@ -37,7 +37,7 @@ public final class KvStatus
     {
     }
 
-    /** The name of a status, for messages to people. */
+    /** Returns the name of a status, for use in messages. */
     public static String name(final int status)
     {
         return status >= 0 && status < NAMES.length ? NAMES[status] : "UNKNOWN(" + status + ")";

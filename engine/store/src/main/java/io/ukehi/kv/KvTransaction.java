@@ -10,21 +10,22 @@ import java.util.List;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A command with several keys: if all conditions hold, all operations are carried out, otherwise those behind {@link
- * #otherwise()}, if there are any. No other command comes between them, and each member does all of it at the same
- * index of the log. {@link KvClient#commit} sends it.
+ * An atomic command with several keys. If all conditions hold, the store executes the operations before
+ * {@link #otherwise()}; if not, it executes those after it, if there are any. No other command comes between them, and
+ * each member applies the whole transaction at the same index of the log. {@link KvClient#commit} sends it.
  * <pre>{@code
  * new KvTransaction().ifVersion("account/1", 17).ifAbsent("payment/9")
  *     .put("account/1", "70").put("payment/9", "30")
  *     .otherwise().get("account/1")
  * }</pre>
- * Keys and values are bytes; those given as strings are UTF-8. Each key can have one operation on each side. There are
- * at most {@link #MAX_COUNT} conditions, operations, and operations otherwise, and {@link KvCodec#MAX_COMMAND_LENGTH}
- * bytes in all. A transaction beyond a limit is refused with an {@link IllegalArgumentException} when it is encoded.
+ * Keys and values are bytes; those given as strings are UTF-8. Each key can have one operation in each of the two
+ * branches. A transaction has at most {@link #MAX_COUNT} conditions, as many operations in each branch, and
+ * {@link KvCodec#MAX_COMMAND_LENGTH} bytes in all. A transaction beyond a limit is refused with an
+ * {@link IllegalArgumentException} when it is encoded.
  */
 public final class KvTransaction
 {
-    /** Most conditions, and most operations on each side. */
+    /** Maximum number of conditions, and of operations in each branch. */
     public static final int MAX_COUNT = 128;
 
     /** Longest time to live of a key, ten years of 365 days, in nanoseconds. */
@@ -53,7 +54,7 @@ public final class KvTransaction
         return ifValue(key.getBytes(UTF_8), expected.getBytes(UTF_8));
     }
 
-    /** Condition: the key's value has this version, which an earlier reply has told. */
+    /** Condition: the key's value has this version, which comes from an earlier reply. */
     public KvTransaction ifVersion(final byte[] key, final long version)
     {
         final byte[] expected = ByteBuffer.allocate(Long.BYTES).order(LITTLE_ENDIAN).putLong(version).array();
@@ -84,7 +85,7 @@ public final class KvTransaction
         return this;
     }
 
-    /** Operation: sets the value of a key. It stays until another command changes it. */
+    /** Operation: sets the value of a key. The value stays until another command changes it. */
     public KvTransaction put(final byte[] key, final byte[] value)
     {
         return operation(KvCodec.OP_PUT, key, value, 0);
@@ -157,8 +158,8 @@ public final class KvTransaction
     /**
      * Writes the command.
      *
-     * @param buffer that expands or has room.
-     * @param offset of the command in it.
+     * @param buffer a buffer that expands or has enough room.
+     * @param offset the offset of the command in the buffer.
      * @return length of the command in bytes.
      * @throws IllegalArgumentException if the transaction is beyond a limit, or has two operations for a key.
      */
@@ -219,7 +220,7 @@ public final class KvTransaction
             if (Arrays.equals(sorted.get(i - 1).key, sorted.get(i).key))
             {
                 throw new IllegalArgumentException("a transaction has two operations for the key " +
-                    new String(sorted.get(i).key, UTF_8) + ", and may have one");
+                    new String(sorted.get(i).key, UTF_8) + ", but may have only one");
             }
         }
         return sorted;

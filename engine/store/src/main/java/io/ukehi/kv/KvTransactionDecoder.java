@@ -26,9 +26,9 @@ import org.agrona.DirectBuffer;
  *            +----+----+-----------+-------------+-----------------+-------+---------+
  *            op: PUT, GET or DELETE; value and time to live: of a PUT
  * </pre>
- * The keys of the operations rise, and so do those of the others. The reply has an entry for each operation that was
- * carried out, as the reply to a SCAN: for a GET with the value, and in each case with the key and a version, which is
- * that of a reply to the single command.
+ * In each of the two lists of operations, the keys are in ascending order. The reply has an entry for each operation
+ * that was carried out, as the reply to a SCAN: for a GET with the value, and in each case with the key and a version,
+ * which is that of a reply to the single command.
  */
 final class KvTransactionDecoder
 {
@@ -51,14 +51,14 @@ final class KvTransactionDecoder
     int operationCount;
     int otherwiseCount;
 
-    /** Of the present condition or operation. */
+    /** The kind of the current condition or operation. */
     int kind;
     int keyOffset;
     int keyLength;
     /** The expected value or version, or the new value. */
     int valueOffset;
     int valueLength;
-    /** Of a PUT; 0 if the key does not expire. */
+    /** The time to live of a PUT; 0 if the key does not expire. */
     long ttlNs;
 
     /** Returns {@link KvStatus#OK}, {@link KvStatus#MALFORMED} or {@link KvStatus#TOO_LARGE}. */

@@ -8,19 +8,19 @@ import java.util.List;
 /**
  * How a {@link KvTransaction} ended.
  *
- * @param isDone          whether all conditions held. Then its operations were carried out, otherwise those behind
- *                        {@link KvTransaction#otherwise()}.
- * @param version         of the values that it has written: its log index; {@link KvCodec#NO_VERSION} unless {@code
- *                        isDone}.
- * @param failedCondition number of the first condition that did not hold, from 1 in the order in which they were added;
- *                        0 if all did.
- * @param entries         one for each operation that was carried out, in the order of their keys: for a get with the
- *                        value, for others without; for a put with the new version, for others with the present or
- *                        removed one. {@link KvCodec#NO_VERSION} if there was no value.
+ * @param isDone          whether all conditions held. If so, the store has executed the operations before
+ *                        {@link KvTransaction#otherwise()}; if not, those after it.
+ * @param version         the version of the values that the transaction has written, which is its log index;
+ *                        {@link KvCodec#NO_VERSION} unless {@code isDone}.
+ * @param failedCondition the number of the first condition that did not hold, or 0 if all held. Conditions are numbered
+ *                        from 1, in the order in which they were added.
+ * @param entries         an entry for each executed operation, in the order of their keys. Only the entry of a get has
+ *                        a value. The version is the new one for a put, the current one for a get, and that of the
+ *                        removed value for a delete. It is {@link KvCodec#NO_VERSION} if there was no value.
  */
 public record KvTransactionResult(boolean isDone, long version, int failedCondition, List<KvEntry> entries)
 {
-    /** The value that the transaction has read; null if there is none, or if it has not read this key. */
+    /** Returns the value that the transaction has read; null if there is none, or if it has not read this key. */
     public byte[] get(final byte[] key)
     {
         return entries.stream()

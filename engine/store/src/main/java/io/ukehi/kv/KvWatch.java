@@ -10,7 +10,10 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A watch of keys: see {@link KvClient#watch}. It is served while the client is polled, or waits for something. */
+/**
+ * A watch of keys: see {@link KvClient#watch}. The client delivers its changes while it is polled, and during its calls
+ * that wait.
+ */
 public final class KvWatch implements AutoCloseable
 {
     private final KvWatchListener listener;
@@ -46,8 +49,9 @@ public final class KvWatch implements AutoCloseable
     }
 
     /**
-     * From where on a later watch of the same keys continues, with each change once. In a listener it is behind the
-     * present change. It also passes the changes of other keys, so store it now and then even if nothing comes.
+     * Returns the position at which a later watch of the same keys resumes, so that it gets each change exactly once.
+     * Inside a listener it points after the current change. The position also advances over the changes of other keys,
+     * so store it from time to time even if no change arrives.
      */
     public Position position()
     {
@@ -55,22 +59,22 @@ public final class KvWatch implements AutoCloseable
     }
 
     /**
-     * From which revision on a later watch misses nothing. In the middle of a transaction it is the revision of that
-     * transaction, whose first changes then come again. {@link #position()} is exact, and names its history. With a
-     * leader of an earlier version, only that one is safe within a transaction.
+     * Returns the revision from which a later watch misses nothing. In the middle of a transaction it is the revision
+     * of that transaction, whose first changes are then delivered again. {@link #position()} is exact, and names its
+     * history. If the leader runs an earlier version, only {@link #position()} is safe within a transaction.
      */
     public long nextRevision()
     {
         return position().index();
     }
 
-    /** Why no changes can come now, for people; null if they can. The client goes on trying. */
+    /** Returns, as readable text, why no changes can arrive now; null if they can. The client keeps trying. */
     public String problem()
     {
         return subscription.problem();
     }
 
-    /** Ends the watch. Idempotent. */
+    /** Ends the watch. Further calls have no effect. */
     @Override
     public void close()
     {

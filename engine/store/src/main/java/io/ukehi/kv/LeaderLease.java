@@ -17,19 +17,19 @@ import io.ukehi.client.UkehiClientException;
  * }</pre>
  * A lease alone is a hint: a program may be paused between the check and the write for longer than any lease. The
  * resource must then refuse the write by its token; see the page "Fencing" of the manual. The lease makes sure that one
- * program works most of the time, the token that two never do.
+ * program works most of the time, and the token makes sure that two never do.
  * <p>
- * The lease counts from before the request, on this program's monotonic clock, and is a twentieth shorter than the
- * cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no longer than
- * {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the
- * client is closed or learns that its session has ended. A call that times out does not end it.
+ * The lease counts from the time before the request was sent, on this program's monotonic clock, and is a twentieth
+ * shorter than the cluster's, because clocks differ. A session that expires loses its locks, so a lease counts for no
+ * longer than {@code ukehi.session.timeout}. It is renewed after a third of that time. It ends at once when the client
+ * is closed or learns that its session has ended. A call that times out does not end it.
  * <p>
- * Used by the thread of the {@link KvClient}, which must also poll the client below it. Any thread may call
+ * The thread of the {@link KvClient} uses this class, and must also poll the underlying client. Any thread may call
  * {@link #isHeld} and {@link #token()}, also while {@link #doWork} waits for a cluster that is out of reach.
  */
 public final class LeaderLease
 {
-    /** The token while the lock is not held. No token has this value. */
+    /** The result of {@link #token()} while the lock is not held. No token has this value. */
     public static final long NO_TOKEN = 0;
 
     private static final int RENEWALS = 3;
@@ -53,9 +53,12 @@ public final class LeaderLease
     private boolean hasBegun;
 
     /**
-     * @param store   that has the lock.
-     * @param name    of the lock: a key of the store.
-     * @param leaseNs after which the lock of a lost holder is free, 1 to {@link KvCodec#MAX_LEASE_NS}.
+     * Creates a lease, which {@link #doWork} acquires.
+     *
+     * @param store   the store that has the lock.
+     * @param name    the name of the lock, which is a key of the store.
+     * @param leaseNs the time in nanoseconds after which the lock of a lost holder is free, 1 to
+     *                {@link KvCodec#MAX_LEASE_NS}.
      */
     public LeaderLease(final KvClient store, final String name, final long leaseNs)
     {
@@ -66,8 +69,8 @@ public final class LeaderLease
     }
 
     /**
-     * Acquires or renews the lock if that is due, and waits for the answer. It throws like {@link KvClient}; the next
-     * call then tries again.
+     * Acquires or renews the lock if that is due, and waits for the answer. It throws the same exceptions as
+     * {@link KvClient}; the next call then tries again.
      *
      * @param nowNs monotonic time in nanoseconds.
      * @return whether the lock is held when this call ends.
@@ -82,7 +85,7 @@ public final class LeaderLease
         final Held before = held;
         final KvLock lock = null == before ? acquire() : store.renew(before.lock, leaseNs);
         unreleased = lock;
-        // The request was also a sign of life of the session.
+        // The request was also a keep-alive for the session.
         final long safeNs = Math.min(leaseNs, client.sessionTimeoutNs());
         // The reply may have come together with the end of its session.
         final long sessionId = client.sessionId();
@@ -120,7 +123,10 @@ public final class LeaderLease
         return null != now && nowNs - now.endNs < 0 && now.sessionId == client.sessionId();
     }
 
-    /** The fencing token of the acquisition, or {@link #NO_TOKEN}; the same for as long as the lock is held. */
+    /**
+     * Returns the fencing token with which the lock was acquired, or {@link #NO_TOKEN}. The token stays the same for as
+     * long as the lock is held.
+     */
     public long token()
     {
         final Held now = held;
@@ -128,8 +134,8 @@ public final class LeaderLease
     }
 
     /**
-     * Releases the lock, so that others need not wait for the end of the lease. It throws like {@link KvClient}; the
-     * lock is then no longer held, and the next call tries again.
+     * Releases the lock, so that others need not wait for the end of the lease. It throws the same exceptions as
+     * {@link KvClient}; the lock is then no longer held, and the next call tries again.
      */
     public void release()
     {
@@ -137,7 +143,7 @@ public final class LeaderLease
         held = null;
         if (isPerhapsAcquired)
         {
-            // Only the holder of the token can release, and the holder of the lock is told its token again.
+            // A release needs the token. The session that holds the lock gets its token by acquiring the lock again.
             acquire();
         }
         if (null != unreleased)

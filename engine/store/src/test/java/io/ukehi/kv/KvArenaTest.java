@@ -74,7 +74,7 @@ class KvArenaTest
     }
 
     @Test
-    void shouldCutLargeFreeBlocksBeforeItGrowsWhenSmallOnesAreNeeded()
+    void shouldSplitLargeFreeBlocksBeforeItGrowsWhenSmallOnesAreNeeded()
     {
         final long a = arena.allocate(KvArena.MAX_BLOCK_LENGTH);
         arena.allocate(KvArena.MAX_BLOCK_LENGTH - 16);

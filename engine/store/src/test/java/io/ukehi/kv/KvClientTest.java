@@ -265,7 +265,7 @@ class KvClientTest
         return entries.stream().map(KvEntry::keyText).toList();
     }
 
-    /** The rules of the fake node are those of a cluster that is being upgraded. */
+    /** The state machine version of the fake node is that of a cluster that is being upgraded. */
     @Test
     void shouldSayThatAMemberIsTooOldWhenItDoesNotKnowTransactions()
     {

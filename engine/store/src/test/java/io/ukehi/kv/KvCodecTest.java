@@ -33,7 +33,7 @@ class KvCodecTest
     }
 
     @Test
-    void shouldAnswerMalformedAndChangeNothingWhenACommandIsCutAnywhereOrLonger()
+    void shouldAnswerMalformedAndChangeNothingWhenACommandIsTruncatedAnywhereOrLonger()
     {
         for (int form = 0; form < 7; form++)
         {
@@ -43,7 +43,7 @@ class KvCodecTest
                 if (length != whole)
                 {
                     encode(form, 0);
-                    assertEquals(KvStatus.MALFORMED, kv.apply(length), "form " + form + " cut to " + length);
+                    assertEquals(KvStatus.MALFORMED, kv.apply(length), "form " + form + " truncated to " + length);
                     assertEquals(KvCodec.REPLY_HEADER_LENGTH, kv.replyLength());
                     assertEquals(digest, kv.store.stateDigest());
                 }
@@ -152,7 +152,7 @@ class KvCodecTest
     }
 
     @Test
-    void shouldNotTakeACutOrDamagedReplyForAWholeOne()
+    void shouldNotTakeATruncatedOrDamagedReplyForAWholeOne()
     {
         kv.scan(new byte[0], false, new byte[0], new byte[0], 5, 10_000);
         final int whole = kv.replyLength();
@@ -161,7 +161,7 @@ class KvCodecTest
         final KvReplyDecoder decoder = new KvReplyDecoder();
         for (int length = 0; length <= whole + 8; length++)
         {
-            assertEquals(length == whole, decoder.wrap(copy, 0, length), "cut to " + length);
+            assertEquals(length == whole, decoder.wrap(copy, 0, length), "truncated to " + length);
         }
         copy.putInt(KvCodec.REPLY_HEADER_LENGTH + KvCodec.ENTRY_VALUE_LENGTH_OFFSET, -1, LITTLE_ENDIAN);
         assertFalse(decoder.wrap(copy, 0, whole));

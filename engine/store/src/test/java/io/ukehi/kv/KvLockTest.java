@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of locks, command by command. */
+/** The behaviour of locks, command by command. */
 class KvLockTest
 {
     private static final long LEASE = 1_000;
@@ -222,7 +222,7 @@ class KvLockTest
     }
 
     @Test
-    void shouldRefuseCommandsThatAreCutOrLengthened()
+    void shouldRefuseCommandsThatAreTruncatedOrLengthened()
     {
         final int[] lengths = {
             KvCodec.encodeAcquire(kv.command, 0, name, 0, name.capacity(), LEASE),

@@ -14,7 +14,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Transactions and keys that expire: limits, refusals and snapshots. {@link KvModelTest} has the rules. */
+/** Transactions and keys that expire: limits, refusals and snapshots. {@link KvModelTest} checks their behaviour. */
 class KvTransactionTest
 {
     private final KvHarness kv = new KvHarness(1000);

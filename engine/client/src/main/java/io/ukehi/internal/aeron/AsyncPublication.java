@@ -17,8 +17,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.SystemUtil;
 
 /**
- * A publication that is opened without waiting: the driver needs many cycles for it, and may refuse. Once it is lost it
- * stays so. Never blocks. Belongs to one thread.
+ * A publication that is opened without waiting: the driver needs many cycles for it, and may refuse. A publication that
+ * is lost is never opened again. Never blocks. Belongs to one thread.
  */
 public final class AsyncPublication implements Outlet
 {
@@ -70,7 +70,9 @@ public final class AsyncPublication implements Outlet
         registrationId = aeron.asyncAddExclusivePublication(null == uri ? channel : uri.toString(), streamId);
     }
 
-    /** Aeron refuses terms that hold fewer than eight datagrams, as short ones do on a network with jumbo frames. */
+    /**
+     * Aeron refuses term buffers that hold fewer than eight datagrams, as short ones do on a network with jumbo frames.
+     */
     private long longestMtu()
     {
         final String termLength = ChannelUri.parse(channel).get(CommonContext.TERM_LENGTH_PARAM_NAME);
@@ -78,7 +80,10 @@ public final class AsyncPublication implements Outlet
             Long.MAX_VALUE : SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME, termLength) / MTUS_PER_TERM;
     }
 
-    /** Only the refusal of an external driver tells that its MTU is too long. Returns whether it asks again. */
+    /**
+     * An external driver reveals that its MTU is too long only by refusing the publication. Returns whether this object
+     * asks for the publication again.
+     */
     private boolean retries(final RuntimeException reason)
     {
         if (isMtuLowered || !String.valueOf(reason.getMessage()).contains("MTU greater than") ||

@@ -4,19 +4,20 @@ import io.ukehi.internal.security.Credentials;
 import io.ukehi.statemachine.ClientIdentity;
 
 /**
- * Who has sent a message to a member with security.
+ * The sender of a message to a member with security.
  *
- * @param identity null if it came plain, which a member allows only while its cluster is switched.
- * @param process  for which answers are sealed: the number of a partner, or that of one of the constants.
+ * @param identity the sender's identity; null if the message came unencrypted, which a member allows only while its
+ *                 cluster switches security on or off.
+ * @param process  the process for which answers are sealed: the number of a partner, or that of one of the constants.
  */
 public record Caller(ClientIdentity identity, long process)
 {
     public static final Caller PLAIN = new Caller(null, 0);
-    /** Uses the member's own driver, so it could do everything anyway. */
+    /** A client on the member's own driver, which could do everything anyway. */
     public static final Caller LOCAL =
         new Caller(new ClientIdentity(Credentials.LOCAL_NAME, ClientIdentity.Role.ADMIN), -1);
 
-    /** Of the channels on which members answer clients. */
+    /** The alias of the channels on which members answer clients. */
     public static final String ALIAS = "ukehi-client";
 
     /** Whether it has a role, or one that includes it. */
@@ -31,7 +32,7 @@ public record Caller(ClientIdentity identity, long process)
         return areSame(identity, owner);
     }
 
-    /** Whether two have one name, or one has none. */
+    /** Whether two identities have the same name, or one of them is null. */
     public static boolean areSame(final ClientIdentity one, final ClientIdentity other)
     {
         return null == one || null == other || one.name().equals(other.name());

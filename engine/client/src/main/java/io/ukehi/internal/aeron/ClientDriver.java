@@ -21,7 +21,7 @@ import org.agrona.concurrent.NoOpIdleStrategy;
  */
 public final class ClientDriver implements AutoCloseable
 {
-    /** Shared memory that the driver needs, with a long command under way and its reply. */
+    /** Shared memory that the driver needs, with a long command in flight and its reply. */
     private static final long NEEDED_LENGTH = 32 * 1024 * 1024;
 
     /** Longest sleeps, in milliseconds. A waiting call has deadlines, and so has Aeron. */

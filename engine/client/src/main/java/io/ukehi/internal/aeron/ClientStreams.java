@@ -20,7 +20,7 @@ import org.agrona.collections.Long2LongHashMap;
  */
 public final class ClientStreams
 {
-    /** A client begins a stream with this term id if it can go on without the stream. */
+    /** A client begins a stream with this id of its first term buffer if it can go on without the stream. */
     public static final int GROWTH_TERM_ID = 0x67726F77;
 
     /** Short streams that only newcomers and operators get, and those of them that only operators get. */
@@ -84,11 +84,14 @@ public final class ClientStreams
     private final Consumer<String> reports;
     private final AtomicLong membersLength = new AtomicLong();
     private final Recent opening = new Recent(OPENING_NS);
-    /** For the streams on which released clients, whose own streams were admitted, will soon want their replies. */
+    /**
+     * Reserves room for the reply streams that clients of released versions will soon want, because their own streams
+     * were admitted.
+     */
     private final Recent connecting = new Recent(CONNECTING_NS);
     /** Streams from clients. One that has ended keeps its counters in the driver for ten seconds. */
     private final Recent accepted = new Recent(ACCEPTED_NS);
-    /** Term lengths of the streams that were just accepted. Their senders repeat the request. */
+    /** Term buffer lengths of the streams that were just accepted. Their senders repeat the request. */
     private final Long2LongHashMap admitted = new Long2LongHashMap(0);
     private volatile long usedLength;
     private volatile long refusedCount;
@@ -99,7 +102,8 @@ public final class ClientStreams
      * @param limit         bytes for the streams of clients.
      * @param driverLength  bytes of the driver's files without any stream.
      * @param places        clients that all groups together take.
-     * @param maxTermLength of any stream. The driver stands still while it frees a very long one.
+     * @param maxTermLength the longest term buffer of any stream. The driver stands still while it frees a very long
+     *                      one.
      * @param reports       gets the reason for a refusal, at most once a minute.
      */
     public ClientStreams(
@@ -197,7 +201,8 @@ public final class ClientStreams
         // Otherwise the requests of many released clients could leave no room for the replies to any of them.
         final long replyLength = isReleased(termLength, need) ? length : 0;
         final String obstacle = termLength > maxTermLength ?
-            "its terms may have at most " + maxTermLength / KIB + " KiB. Lower the client's ukehi.client.term.length" :
+            "its term buffers may have at most " + maxTermLength / KIB +
+            " KiB. Lower the client's ukehi.client.term.length" :
             Math.max(streamCount, accepted.length()) >= streamLimit - keptFrom(need) ?
             "it has " + streamCount + " streams from clients, and has accepted " + accepted.length() +
             " in the last seconds. Close clients, keep them open for longer, or raise ukehi.session.limit" :
@@ -225,7 +230,7 @@ public final class ClientStreams
         }
     }
 
-    /** Only a client that sends and takes no parts needs long terms. */
+    /** Only a client that sends and takes no parts needs long term buffers. */
     private static boolean isReleased(final int termLength, final StreamNeed need)
     {
         return termLength > TermLengths.SHORT && StreamNeed.GROWTH != need;
@@ -272,8 +277,8 @@ public final class ClientStreams
             {
                 hasReported = true;
                 reportedNs = nowNs;
-                reports.accept("refuses a stream " + which + " with terms of " + termLength / KIB + " KiB, because " +
-                    obstacle);
+                reports.accept("refuses a stream " + which + " with term buffers of " + termLength / KIB +
+                    " KiB, because " + obstacle);
             }
         }
         return false;

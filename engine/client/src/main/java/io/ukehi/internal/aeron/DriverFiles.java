@@ -14,7 +14,10 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
-/** Reads the files of a media driver. The mapping is this object's own, so it outlasts driver and Aeron client. */
+/**
+ * Reads the files of a media driver. This object maps them itself, so the mapping stays valid after the driver and the
+ * Aeron client have closed.
+ */
 public final class DriverFiles implements AutoCloseable
 {
     /** Result of {@link #read} without a driver. */
@@ -78,7 +81,7 @@ public final class DriverFiles implements AutoCloseable
         return CncFileDescriptor.startTimestampMs(metaData);
     }
 
-    /** Changes once a second while the driver runs, and is negative after its orderly end. */
+    /** Changes once a second while the driver runs, and is negative after it has shut down cleanly. */
     long heartbeatMs()
     {
         return commands.consumerHeartbeatTime();

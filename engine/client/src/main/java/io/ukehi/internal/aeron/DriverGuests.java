@@ -9,9 +9,9 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Which Aeron clients other than the node's use its media driver, for example applications that reach the node by IPC.
- * Some wake the node when it sleeps ({@link Doorbell}). For the others, a duty cycle that runs the
- * driver has to keep looking. Owned by that thread; times in nanoseconds.
+ * Tracks which Aeron clients other than the node's use its media driver, for example applications that reach the node
+ * by IPC. Some wake the node when it sleeps ({@link Doorbell}). For the others, a duty cycle that runs the driver has
+ * to keep looking. Owned by that thread; times in nanoseconds.
  */
 final class DriverGuests
 {

@@ -108,7 +108,7 @@ public final class DriverSecurity implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new NetworkException("cannot listen for agreements on keys at " + address.getHostString() + ":" +
+            throw new NetworkException("cannot listen for key exchanges at " + address.getHostString() + ":" +
                 address.getPort() + " (TCP): " + ex.getMessage(), ex);
         }
     }
@@ -310,18 +310,19 @@ public final class DriverSecurity implements AutoCloseable
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - sealer.plainNs.get());
     }
 
-    /** Tells the operator when a switch can be finished. */
+    /** Tells the operator who still sends unencrypted datagrams, or that security can now be enforced. */
     private void reportPlain()
     {
         final boolean isQuiet = plainSender().isEmpty() || plainSilenceSeconds() >= PLAIN_REPORT_S;
         quietReports = isQuiet ? quietReports + 1 : 0;
         if (!isQuiet)
         {
-            keyring.warn("ukehi.security.plain protects nothing, and plain datagrams come from " + plainSender());
+            keyring.warn("security is not enforced while ukehi.security.plain is set, and unencrypted datagrams " +
+                "still arrive from " + plainSender());
         }
         else if (2 == quietReports % PLAIN_REMINDER_REPORTS)
         {
-            keyring.warn("ukehi.security.plain protects nothing, and no plain datagrams come: remove it");
+            keyring.warn("no unencrypted datagrams arrive any more: remove ukehi.security.plain to enforce security");
         }
     }
 

@@ -6,13 +6,13 @@ import org.agrona.concurrent.IdleStrategy;
 /**
  * Settings of a node's media driver.
  *
- * @param memberId       of the node.
- * @param peerCount      other members in its settings.
+ * @param memberId       the node's member id.
+ * @param peerCount      the number of other members in its settings.
  * @param isJoining      whether its settings do not name the others.
  * @param sessionLimit   greatest number of clients.
  * @param isExternal     whether another process runs the driver.
  * @param isInvoked      whether the node's duty cycle runs the driver.
- * @param directoryName  of the driver.
+ * @param directoryName  the driver's directory.
  * @param isDirectoryOwn whether no other driver can use that directory.
  * @param idleStrategy   makes one for each thread of the driver.
  */

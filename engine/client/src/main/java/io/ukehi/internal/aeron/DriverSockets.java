@@ -47,7 +47,7 @@ public final class DriverSockets
     private LossTimer lossTimer;
     /** Null if the driver has its own threads. */
     private AgentInvoker invoker;
-    /** What the driver has counted as work in this cycle, though nothing can follow from it. */
+    /** The work that the driver has counted in this cycle although it leads to no further work, such as heartbeats. */
     private int idleWork;
     private IntConsumer onStream = streamId -> {};
     private final CompiledApart runDriver = new CompiledApart(nowNs -> invoker.invoke());
@@ -238,7 +238,7 @@ public final class DriverSockets
         }
     }
 
-    /** The driver will have work of which no datagram tells. */
+    /** Shortens the next sleep, because the driver will have work that no datagram announces. */
     void comeBackSoon()
     {
         if (null != sleeper)
@@ -342,7 +342,10 @@ public final class DriverSockets
         onStream.accept(streamId);
     }
 
-    /** The driver will count as work what nothing can follow from. Negative for work that it will not count. */
+    /**
+     * Corrects Aeron's work count: a heartbeat must not keep the thread awake. The argument is subtracted from the
+     * count, so it is negative for real work that Aeron does not count.
+     */
     void onIdleWork(final int work)
     {
         idleWork += work;

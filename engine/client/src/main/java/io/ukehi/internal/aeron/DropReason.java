@@ -2,8 +2,8 @@ package io.ukehi.internal.aeron;
 
 /**
  * Why a message was dropped, in the order of the checks; only {@link #MALFORMED} is checked in the header and in the
- * block. The three after it concern clients only, the last five only processes with security. A message is counted
- * once, under the first reason that applies.
+ * block. The three reasons after it concern only clients, and the last five only processes with security. A message is
+ * counted once, under the first reason that applies.
  */
 public enum DropReason
 {
@@ -32,8 +32,8 @@ public enum DropReason
     WRONG_ADDRESSEE,
 
     /**
-     * From a node that is no member and has not introduced itself; from this node's own id; or from a process of
-     * another cluster or another life than the known one of that member.
+     * From a node that is no member and has not introduced itself; from this node's own id; or from a process whose
+     * cluster or run id differs from the one that is known for that member.
      */
     UNKNOWN_SENDER,
 

@@ -19,8 +19,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * A media driver in this process, for a node, for several groups or for a client. Either its owner invokes it, and may
  * sleep in between, or it has Aeron's own thread.
  * <p>
- * The driver resolves names and opens channels on a second thread, the executor. That of an invoked driver sleeps until
- * the driver has handled clients' commands, since most of them leave tasks for it.
+ * The driver resolves names and opens channels on a second thread, the executor. The executor of an invoked driver
+ * sleeps until the driver has handled clients' commands, since most of them leave tasks for it.
  */
 final class EmbeddedDriver implements AutoCloseable
 {
@@ -28,7 +28,7 @@ final class EmbeddedDriver implements AutoCloseable
      * Timeout between driver and node in one process. When a machine is suspended, both stop, and neither must assume
      * afterwards that the other has failed.
      */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long LIVENESS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Longest sleep of an executor that nothing wakes. */
@@ -121,19 +121,19 @@ final class EmbeddedDriver implements AutoCloseable
         {
             CloseHelper.quietClose(directory);
             throw new NetworkException(
-                obstacle + ": another directory, or ukehi.driver.mode = EXTERNAL, is needed", null);
+                obstacle + ": name another directory, or set ukehi.driver.mode = EXTERNAL", null);
         }
         try
         {
             final MediaDriver.Context context = SharedMemory.limit(new MediaDriver.Context(), settings.sessionLimit());
-            final long livenessTimeoutNs = Math.max(PATIENCE_NS, context.clientLivenessTimeoutNs());
+            final long livenessTimeoutNs = Math.max(LIVENESS_TIMEOUT_NS, context.clientLivenessTimeoutNs());
             FileDescriptors.of(settings, clock).limitStreams(context, settings)
                 .clientLivenessTimeoutNs(livenessTimeoutNs)
                 .publicationUnblockTimeoutNs(
                     Math.max(livenessTimeoutNs + SLACK_NS, context.publicationUnblockTimeoutNs()))
                 .aeronDirectoryName(takenName)
                 .sharedIdleStrategy(settings.idleStrategy().get())
-                // Terms take no memory before they are used, unless Aeron's own property says otherwise.
+                // Term buffers take no memory before they are used, unless Aeron's own property says otherwise.
                 .termBufferSparseFile(null == System.getProperty(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME) ||
                     Configuration.termBufferSparseFile())
                 // The member's budget keeps the shared memory from running out.
@@ -205,7 +205,7 @@ final class EmbeddedDriver implements AutoCloseable
         return before != executorPosition;
     }
 
-    /** For a process that ends without {@link #close()}. Any thread. */
+    /** For a process that exits without {@link #close()}. Any thread. */
     void deleteDirectory()
     {
         driver.context().deleteDirectory();

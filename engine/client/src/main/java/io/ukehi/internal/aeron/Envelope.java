@@ -6,7 +6,7 @@ import java.util.function.IntBinaryOperator;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks the beginning of a message, which is the same for all between nodes, and between clients and nodes:
+ * Checks the beginning of a message, which is the same in all messages between nodes, and between clients and nodes:
  * <pre>
  *   0             2            4          6         8          12      16        24
  *  +-------------+------------+----------+---------+----------+-------+---------+------
@@ -50,11 +50,11 @@ public final class Envelope
     private int blockLength;
 
     /**
-     * @param schemaId      of the messages that are accepted.
-     * @param schemaVersion newest known one.
+     * @param schemaId      the schema id of the messages that are accepted.
+     * @param schemaVersion the newest known version of that schema.
      * @param blockLengths  length of the block of a template in a known version, or {@link #UNKNOWN}.
-     * @param clusterId     of the messages that are accepted.
-     * @param groupId       of the messages that are accepted.
+     * @param clusterId     the cluster id of the messages that are accepted.
+     * @param groupId       the group id of the messages that are accepted.
      */
     public Envelope(
         final int schemaId,
@@ -102,13 +102,13 @@ public final class Envelope
     }
 
     /**
-     * Checks the rest of an opened message that all have. Returns null or the fault.
+     * Checks the other fields that all messages have, after {@link #open}. Returns null or the fault.
      *
      * @param coveredLength bytes that the checksum covers, from the header on.
      */
     public DropReason check(final DirectBuffer buffer, final int offset, final int coveredLength)
     {
-        return seal.isSound(buffer, offset, coveredLength) ? checkAddress(buffer, offset) : DropReason.BAD_CHECKSUM;
+        return seal.isValid(buffer, offset, coveredLength) ? checkAddress(buffer, offset) : DropReason.BAD_CHECKSUM;
     }
 
     /** Checks only the cluster and the group of an opened message. Returns null or the fault. */

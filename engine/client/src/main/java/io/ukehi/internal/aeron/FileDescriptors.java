@@ -36,7 +36,7 @@ public final class FileDescriptors
     private static final int MIN_STREAMS = 2;
     /** A peer that restarts has an old and a new stream for some seconds. */
     private static final int STREAMS_PER_PEER = 2;
-    /** A socket, and two files of terms for each of up to three streams. */
+    /** A socket, and two files of term buffers for each of up to three streams. */
     private static final int PER_PEER = 7;
 
     private final long most;

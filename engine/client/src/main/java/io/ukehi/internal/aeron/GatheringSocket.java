@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Sends the datagrams of a long message with one {@link UdpOffload system call}. Aeron's driver cuts the message into
- * datagrams of one length, and only the last one is shorter. They lie one behind the other in a term of the
+ * Sends the datagrams of a long message with one {@link UdpOffload system call}. Aeron's driver splits the message into
+ * datagrams of one length, and only the last one is shorter. They lie one after the other in a term buffer of the
  * publication, which keeps them for much longer than they wait here.
  * <p>
  * Datagrams wait only for room in the socket. Those that it refuses are lost, and the receiver asks for them again.
@@ -42,7 +42,7 @@ final class GatheringSocket
     private final Consumer<GatheringSocket> onWaiting;
 
     /** Has the datagrams that wait; null if there are none. */
-    private ByteBuffer term;
+    private ByteBuffer termBuffer;
     private int begin;
     private int end;
     /** Where the next datagram must end at the latest. */
@@ -64,7 +64,7 @@ final class GatheringSocket
     {
         final int position = datagram.position();
         final int length = datagram.remaining();
-        if (null != term && !isNext(datagram))
+        if (null != termBuffer && !isNext(datagram))
         {
             final boolean isSent = flush();
             // What was sent may lie in the same buffer.
@@ -74,13 +74,13 @@ final class GatheringSocket
                 return 0;
             }
         }
-        if (null == term)
+        if (null == termBuffer)
         {
             if (length < MIN_LENGTH || pauseCount > 0 && --pauseCount > 0)
             {
                 return Math.max(0, sendAlone(datagram));
             }
-            term = datagram;
+            termBuffer = datagram;
             begin = position;
             limit = position + Math.min(UdpOffload.MAX_LENGTH, UdpOffload.MAX_DATAGRAMS * length);
             datagramLength = length;
@@ -104,24 +104,24 @@ final class GatheringSocket
     /** Whether datagrams wait, whose bytes must stay as they are. */
     boolean isWaiting()
     {
-        return null != term;
+        return null != termBuffer;
     }
 
     private boolean isNext(final ByteBuffer datagram)
     {
-        return term == datagram && end == datagram.position() && datagram.remaining() <= datagramLength &&
+        return termBuffer == datagram && end == datagram.position() && datagram.remaining() <= datagramLength &&
             datagram.limit() <= limit;
     }
 
     /** Sends what waits. Returns false if some of it waits on, because the socket takes nothing more now. */
     boolean flush()
     {
-        while (null != term)
+        while (null != termBuffer)
         {
             final boolean isTogether = 0 == pauseCount && end - begin > datagramLength;
             final int length = isTogether ? end - begin : Math.min(datagramLength, end - begin);
-            term.limit(begin + length).position(begin);
-            final int sent = isTogether ? sendTogether() : sendAlone(term);
+            termBuffer.limit(begin + length).position(begin);
+            final int sent = isTogether ? sendTogether() : sendAlone(termBuffer);
             if (0 == sent)
             {
                 return false;
@@ -129,7 +129,7 @@ final class GatheringSocket
             if (REFUSED != sent || !isTogether)
             {
                 begin += length;
-                term = begin == end ? null : term;
+                termBuffer = begin == end ? null : termBuffer;
             }
         }
         return true;
@@ -141,7 +141,7 @@ final class GatheringSocket
         {
             if (split(datagramLength))
             {
-                return write(term);
+                return write(termBuffer);
             }
         }
         catch (final IOException ignore)

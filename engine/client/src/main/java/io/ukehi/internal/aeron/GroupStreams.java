@@ -35,17 +35,17 @@ public final class GroupStreams
         return streamId - STEP * group;
     }
 
-    /** Whether nodes may listen on a stream. Clients draw higher ids. */
+    /** Whether nodes may listen on a stream. Clients choose higher ids. */
     public static boolean isNodes(final int streamId)
     {
         return streamId < STEP;
     }
 
     /**
-     * Draws a stream for the replies to a client. A member of version 0.3.0 does not answer for its further groups on a
-     * stream that ends in the same three digits as one of its own, so this method leaves those out.
+     * Chooses a random stream id for the replies to a client. A member of version 0.3.0 does not answer for its further
+     * groups on a stream that ends in the same three digits as one of its own, so this method leaves those out.
      */
-    public static int drawForClient(final RandomGenerator random)
+    public static int chooseForClient(final RandomGenerator random)
     {
         return STEP * random.nextInt(1, Integer.MAX_VALUE / STEP) + random.nextInt(NODES_END, STEP);
     }

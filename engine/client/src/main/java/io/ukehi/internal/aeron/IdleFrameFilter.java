@@ -60,7 +60,10 @@ final class IdleFrameFilter
         byStream.remove(stream);
     }
 
-    /** Somebody has come, who knows nothing yet: all is said again. Also forgets the streams that have ended. */
+    /**
+     * Makes all streams send their frames again, because a new peer knows none of them. Also forgets the streams that
+     * have ended.
+     */
     void clear()
     {
         byStream.clear();

@@ -9,9 +9,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * An error with a link repeats once a second, for each stream, from the media driver and from its client. This class
- * reports it once, and again if it returns after a pause; repetitions in between are only counted. An unknown host name
- * counts as one error, also if driver and client both report it. Any thread.
+ * Filters repeated errors of links. The media driver and its client repeat such an error once a second for each stream.
+ * This class reports it once, and again if it returns after a pause; repetitions in between are only counted. An
+ * unknown host name counts as one error, also if driver and client both report it. Any thread.
  */
 public final class LinkErrors implements ErrorHandler
 {

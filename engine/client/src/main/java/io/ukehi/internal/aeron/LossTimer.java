@@ -14,7 +14,7 @@ final class LossTimer implements FeedbackDelayGenerator
     private final MediaDriver.Context context;
     private boolean isRunning;
     private boolean hasExpired;
-    /** The latest of all streams. */
+    /** The latest deadline of all streams. */
     private long deadlineNs;
 
     LossTimer(final MediaDriver.Context context)

@@ -77,7 +77,7 @@ public final class MessageSeal
      * @param offset of its SBE header, in bytes.
      * @param length covered, from the SBE header on, in bytes; within the buffer.
      */
-    public boolean isSound(final DirectBuffer buffer, final int offset, final int length)
+    public boolean isValid(final DirectBuffer buffer, final int offset, final int length)
     {
         return length >= MIN_LENGTH &&
             buffer.getInt(offset + CHECKSUM_OFFSET, ByteOrder.LITTLE_ENDIAN) == compute(buffer, offset, length);

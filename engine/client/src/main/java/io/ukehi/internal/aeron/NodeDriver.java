@@ -139,7 +139,7 @@ public final class NodeDriver implements AutoCloseable
                 // Only the conductor's thread uses the streams, so their memory need not outlive them for seconds.
                 .resourceLingerDurationNs(0)
                 .errorHandler(this::onClientError)
-                // An exception of the consensus rules must stop the agent. Aeron would only log it.
+                // An exception in the consensus algorithm must stop the agent. Aeron would only log it.
                 .subscriberErrorHandler(LangUtil::rethrowUnchecked));
             files = null == shared ? DriverFiles.map(directoryName) : null;
         }
@@ -239,7 +239,7 @@ public final class NodeDriver implements AutoCloseable
                 return workCount;
             }
             errors.onError(new IllegalStateException("the media driver is gone, or has given member " +
-                settings.memberId() + " up, and opens all links again" +
+                settings.memberId() + " up. The member opens all links again" +
                 (null == loss ? "" : ": " + loss.getMessage()), loss));
             drop();
             heartbeatMs = DriverFiles.NONE;
@@ -311,17 +311,17 @@ public final class NodeDriver implements AutoCloseable
     }
 
     /**
-     * For a duty cycle that sleeps.
+     * Creates the idle strategy for a duty cycle that sleeps.
      *
      * @param maxSleepNs        longest sleep.
-     * @param patienceNs        asked before each sleep: the time until the node's next deadline, greater than 0.
+     * @param sleepLimitNs      asked before each sleep: the time until the node's next deadline, greater than 0.
      * @param areRepliesWaiting whether a client has no room for its replies. One that shares the driver makes room
      *                          without waking the node.
      * @param looking           waits between two polls while work may come that wakes no thread.
      */
     public IdleStrategy newIdle(
         final long maxSleepNs,
-        final LongSupplier patienceNs,
+        final LongSupplier sleepLimitNs,
         final BooleanSupplier areRepliesWaiting,
         final IdleStrategy looking)
     {
@@ -339,7 +339,7 @@ public final class NodeDriver implements AutoCloseable
                 shared.onSleep(aeron.context().toDriverBuffer().producerPosition());
             }
             return null != bell && guests.areRinging() && bell.onSleep() ?
-                WaitForWork.LOOK_ONCE_MORE : patienceNs.getAsLong();
+                WaitForWork.LOOK_ONCE_MORE : sleepLimitNs.getAsLong();
         }, looking);
     }
 
@@ -382,7 +382,7 @@ public final class NodeDriver implements AutoCloseable
         CloseHelper.closeAll(isOpen ? errors : error -> {}, bell, aeron, files, own);
     }
 
-    /** Removes the files of the node's own driver if the process ends without {@link #close()}. Any thread. */
+    /** Removes the files of the node's own driver if the process exits without {@link #close()}. Any thread. */
     public void deleteDirectory()
     {
         final EmbeddedDriver driver = own;

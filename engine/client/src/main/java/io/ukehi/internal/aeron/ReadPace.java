@@ -4,9 +4,9 @@ package io.ukehi.internal.aeron;
  * Decides when to read a socket again. An empty read costs as much as one that finds a datagram, and with sockets for
  * each peer and for clients nearly all reads of a driver are empty.
  * <p>
- * So a silent socket is read again after a fixed part of its silence, up to a longest interval. A datagram then waits
- * at most for that part of the time since the one before it, and a busy socket is read in every cycle of the driver.
- * Times in nanoseconds; owned by one thread.
+ * So a silent socket is read again after a fixed fraction of the time for which it has been silent, up to a longest
+ * interval. A datagram then waits at most for that fraction of the time since the one before it, and a busy socket is
+ * read in every cycle of the driver. Times in nanoseconds; owned by one thread.
  */
 final class ReadPace
 {

@@ -307,7 +307,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         int runLength;
         for (int at = 0; at < length; at += runLength)
         {
-            // On its way anybody can join sealed datagrams.
+            // Anybody on the network path can join sealed datagrams.
             runLength = isJoining || null != sealed ? ContiguousFrames.length(buffer, at, length) : length;
             run.wrap(buffer, at, runLength);
             if (runLength < leastLength(run, runLength) || !isValidFrame(run, runLength) ||

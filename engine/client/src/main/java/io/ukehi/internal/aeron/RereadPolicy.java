@@ -2,8 +2,8 @@ package io.ukehi.internal.aeron;
 
 /**
  * Decides whether to read a socket again right after a datagram was found. Under load the second read usually finds the
- * next one. With one message under way at a time it finds nothing, and costs as much as the first. After each empty
- * second read more datagrams pass without one, up to eight.
+ * next one. With one message in flight at a time it finds nothing, and costs as much as the first. After each empty
+ * second read this class skips the second read for more datagrams, up to eight.
  * <p>
  * Owned by one thread.
  */

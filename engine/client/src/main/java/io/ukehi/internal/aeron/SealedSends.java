@@ -27,7 +27,7 @@ final class SealedSends
     private final ToIntFunction<ByteBuffer> socket;
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
     /**
-     * Sealed datagrams for a member wait here one behind the other, to be sent together. Null until one is long enough
+     * Sealed datagrams for a member wait here one after the other, to be sent together. Null until one is long enough
      * for that. Those for a client wait in one of the {@link AnswerBatches}.
      */
     private ByteBuffer ownBatch;

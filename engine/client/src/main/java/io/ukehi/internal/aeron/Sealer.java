@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Seals and opens the datagrams of all endpoints of a driver. Driver's thread; others read the counts. */
 final class Sealer
 {
-    /** Where frames other than data and SETUP have the id of their session, and behind it that of their stream. */
+    /** Where frames other than data and SETUP have the id of their session, and after it that of their stream. */
     static final int CONTROL_IDS_OFFSET = 8;
     /** A wrong tag costs microseconds, and one read may hold two thousand. The rest of it is lost after so many. */
     private static final int MAX_FORGED = 2;

@@ -7,8 +7,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Decides when a receiver asks again for the SETUP of a running stream, as after its restart. Aeron asks once a second
  * and gets one answer, so each lost datagram would keep the stream out for a second.
  * <p>
- * A request only ever answers a frame, and a stream gets few additional ones. Streams are named by
- * {@link DriverSockets#keyOf}. Owned by the receiver's thread.
+ * The receiver sends a request only in answer to a frame, and only a few additional requests for each stream. Streams
+ * are named by {@link DriverSockets#keyOf}. Owned by the receiver's thread.
  */
 final class SetupRequests
 {

@@ -92,7 +92,7 @@ public final class SharedDriver implements AutoCloseable
             throw ex;
         }
         final IdleStrategy idle = isWaiting ?
-            new WaitForWork(sleeper, WaitForWork.SHORT_SLEEP_NS, this::patienceNs, new BackoffIdleStrategy()) :
+            new WaitForWork(sleeper, WaitForWork.SHORT_SLEEP_NS, this::sleepLimitNs, new BackoffIdleStrategy()) :
             settings.idleStrategy().get();
         threads.start("ukehi-node-" + settings.memberId() + "-driver", this::cycle, idle, sleeper, errors);
     }
@@ -140,7 +140,7 @@ public final class SharedDriver implements AutoCloseable
         return 0;
     }
 
-    private long patienceNs()
+    private long sleepLimitNs()
     {
         hasToLook = null != launched && guests.areSilent(clock.nanoTime());
         return hasToLook ? WaitForWork.LOOK : MAX_SLEEP_NS;

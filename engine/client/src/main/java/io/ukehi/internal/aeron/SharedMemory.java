@@ -8,8 +8,8 @@ import org.agrona.ErrorHandler;
 
 /**
  * Computes the shared memory that a node's media driver may need. Aeron allocates counters and error logs at once, and
- * the terms of its streams as they are used. The operating system kills a process that writes to full shared memory, so
- * the node checks the need at its start.
+ * the term buffers of its streams as they are used. The operating system kills a process that writes to full shared
+ * memory, so the node checks the need at its start.
  */
 public final class SharedMemory
 {
@@ -86,9 +86,9 @@ public final class SharedMemory
         if (usableLength < neededLength)
         {
             errors.onError(new IllegalStateException("member " + settings.memberId() + " may come to need " +
-                neededLength / MEBIBYTE + " MiB for its media driver, and at " + name + " are " +
+                neededLength / MEBIBYTE + " MiB for its media driver, and " + name + " has only " +
                 usableLength / MEBIBYTE + " MiB free. " + (takenName.startsWith(name) ?
-                "So it takes fewer clients, and ends if the streams of the members use up the rest." :
+                "So it takes fewer clients, and stops if the streams of the members use up the rest." :
                 "So the driver's files are in " + takenName + ", which may be slower.") +
                 " Give a container more shared memory (--shm-size), or lower ukehi.max.command.length"));
         }

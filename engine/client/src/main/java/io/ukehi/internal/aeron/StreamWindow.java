@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  *   </li>
  * </ul>
  * Round trips are measured with Aeron's own frames, which every sender answers, and only while data flow. The shortest
- * of the last samples counts, because a pause or a queue is no distance.
+ * of the last samples counts, because a pause or a queue says nothing about the distance.
  * <p>
  * Owned by the thread that runs the whole driver. Lengths in bytes, times in nanoseconds.
  */
@@ -231,7 +231,7 @@ public final class StreamWindow implements CongestionControl
         {
             return 0;
         }
-        // Where the term before has ended is unknown, so a gap there is left to Aeron.
+        // Where the previous term buffer has ended is unknown, so a gap there is left to Aeron.
         final int gapLength = lastOffset < 0 ? 0 : Math.max(0, termOffset - (0 == terms ? lastOffset : 0));
         lastTermId = termId;
         lastOffset = termOffset + dataLength;

@@ -9,10 +9,10 @@ import java.lang.reflect.Method;
 import java.nio.channels.DatagramChannel;
 
 /**
- * Lets Linux send or receive many datagrams with one system call. Each call takes some microseconds, most of them for
- * the way through the network's layers, and that way is then taken once for all.
+ * Lets Linux send or receive many datagrams with one system call. Each call takes some microseconds, most of them in
+ * the kernel's network stack, which all these datagrams then pass together.
  * <p>
- * The JDK cannot set these two options of a socket. So this class calls the method with which it sets others, which
+ * The JDK cannot set the two socket options for this. So this class calls the method with which it sets others, which
  * needs {@code --add-opens=java.base/sun.nio.ch=ALL-UNNAMED}. Without that flag, and on other systems, each datagram
  * takes a call of its own.
  */
@@ -53,7 +53,7 @@ final class UdpOffload
     }
 
     /**
-     * From now on one read of a socket may return several datagrams, one behind the other. All but the last have the
+     * From now on one read of a socket may return several datagrams, one after the other. All but the last have the
      * same length.
      */
     static boolean join(final DatagramChannel channel)

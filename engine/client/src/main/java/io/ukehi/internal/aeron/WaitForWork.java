@@ -11,32 +11,32 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class WaitForWork implements IdleStrategy
 {
-    /** Patience of a thread that must poll for work. */
+    /** Instead of a limit for the sleep: the thread must poll for work. */
     static final long LOOK = 0;
 
-    /** Patience of a thread that must look for work once more before it may sleep. */
+    /** Instead of a limit for the sleep: the thread must look for work once more before it may sleep. */
     static final long LOOK_ONCE_MORE = -1;
 
-    /** First sleep of a thread that only runs a driver. Aeron's timers are shorter while something is under way. */
+    /** First sleep of a thread that only runs a driver. Aeron's timers are shorter while something is in flight. */
     static final long SHORT_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Sleeper sleeper;
     private final long firstSleepNs;
-    private final LongSupplier patienceNs;
+    private final LongSupplier sleepLimitNs;
     private final IdleStrategy looking;
     private long sleepNs;
 
     /**
      * @param firstSleepNs longest sleep after work. Each further one may be twice as long.
-     * @param patienceNs   how long the thread may sleep now, or {@link #LOOK} or {@link #LOOK_ONCE_MORE}.
+     * @param sleepLimitNs how long the thread may sleep now, or {@link #LOOK} or {@link #LOOK_ONCE_MORE}.
      * @param looking      waits between two polls.
      */
     WaitForWork(
-        final Sleeper sleeper, final long firstSleepNs, final LongSupplier patienceNs, final IdleStrategy looking)
+        final Sleeper sleeper, final long firstSleepNs, final LongSupplier sleepLimitNs, final IdleStrategy looking)
     {
         this.sleeper = sleeper;
         this.firstSleepNs = firstSleepNs;
-        this.patienceNs = patienceNs;
+        this.sleepLimitNs = sleepLimitNs;
         this.looking = looking;
         sleepNs = firstSleepNs;
     }
@@ -57,7 +57,7 @@ final class WaitForWork implements IdleStrategy
     @Override
     public void idle()
     {
-        final long ns = Math.min(sleepNs, patienceNs.getAsLong());
+        final long ns = Math.min(sleepNs, sleepLimitNs.getAsLong());
         if (LOOK == ns)
         {
             looking.idle();

@@ -72,7 +72,7 @@ public final class AeronClientPort implements ClientPort
         this.listener = listener;
         fragmentLimit = settings.fragmentLimit();
         responseStreamId = settings.responseStreamId() > 0 ?
-            settings.responseStreamId() : GroupStreams.drawForClient(ThreadLocalRandom.current());
+            settings.responseStreamId() : GroupStreams.chooseForClient(ThreadLocalRandom.current());
         responseAddress = ResponseAddress.of(settings.responseChannel(), findRoutes(settings));
         link = new AeronLink(settings);
         try
@@ -232,7 +232,7 @@ public final class AeronClientPort implements ClientPort
     }
 
     @Override
-    public long draw()
+    public long randomId()
     {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }

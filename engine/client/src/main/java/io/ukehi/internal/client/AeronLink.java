@@ -19,7 +19,7 @@ import org.agrona.concurrent.status.CountersReader;
 /**
  * A client's connection to a media driver. If the client made its Aeron client itself, it survives the driver: when the
  * driver stops or is replaced, this class closes what belonged to it and waits for the next one. An Aeron client that
- * the application has passed belongs to the application, and the Ukehi client ends with it.
+ * the application has passed belongs to the application, and the Ukehi client stops working when it is closed.
  * <p>
  * A killed driver leaves files that look alive for Aeron's driver timeout (10 s). A new driver in the same directory is
  * recognised by its start time, so the client need not wait for that. Owned by the thread that uses the client.

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param memberId 1 or greater.
  * @param channel  Aeron channel, without the settings of a publication.
- * @param streamId of the member's ingress.
+ * @param streamId the stream on which the member receives messages of clients.
  */
 public record ClientEndpoint(int memberId, String channel, int streamId)
 {
@@ -34,7 +34,7 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
         return channel.startsWith(AERON_IPC);
     }
 
-    /** Whether the channel names a term length, which then holds for all streams to it. */
+    /** Whether the channel names the length of a term buffer, which then holds for all streams to it. */
     boolean hasTermLength()
     {
         return channel.contains(CommonContext.TERM_LENGTH_PARAM_NAME + "=");
@@ -72,7 +72,7 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
             }
             else if (endpoints.stream().anyMatch(other -> other.memberId == memberId))
             {
-                problems.add("'" + entry + "': member " + memberId + " is there twice");
+                problems.add("'" + entry + "': member " + memberId + " is listed twice");
             }
             else
             {

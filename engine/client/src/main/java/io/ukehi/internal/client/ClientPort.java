@@ -50,7 +50,7 @@ public interface ClientPort extends AutoCloseable
     int responseStreamId();
 
     /** A random number greater than 0. */
-    long draw();
+    long randomId();
 
     /** Passes fragments to the receiver. Returns work done. */
     int poll();

@@ -50,14 +50,14 @@ public final class ClientTransport implements AutoCloseable
         assembler = new MessageAssembler(events, events::hasImage, pool, MAX_MESSAGE_LENGTH, Long.MAX_VALUE);
         port = ctx.ports().open(ctx, assembler, events);
         streams = new Member.Streams(port, pool, ctx.termLength());
-        firstMember = members.all()[(int)(port.draw() % members.count())];
-        drawClientId();
+        firstMember = members.all()[(int)(port.randomId() % members.count())];
+        chooseClientId();
     }
 
     /** Gives the client another name at the nodes. Later messages to the old one are dropped. */
-    public void drawClientId()
+    public void chooseClientId()
     {
-        final long clientId = port.draw();
+        final long clientId = port.randomId();
         requests.clientId(clientId);
         adapter.clientId(clientId);
     }

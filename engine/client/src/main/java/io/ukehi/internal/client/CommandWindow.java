@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The open commands of a session, as records of a Command message, so that the client can send them from here, and
- * again if they may be lost. Commands are numbered from 1 in each session.
+ * The commands of a session that are in flight. They are stored as records of a Command message, so that the client can
+ * send them from here, and send them again if they may be lost. Commands are numbered from 1 in each session.
  * <pre>
  *   answered ... | firstUnanswered ...... nextToSend - 1 | nextToSend ......... last | last + 1
  *                | sent to this leader, some answered    | to be sent (again)        | the next command

@@ -8,17 +8,17 @@ package io.ukehi.internal.client;
  * mistake its own pause for the leader's.
  * <p>
  * On a slow machine an answer may take longer than the timeout, and a search each time would leave no time for
- * commands. So each false alarm doubles the timeout, up to eight times, until answers are quick again or another member
- * leads. Times in nanoseconds; owned by the thread that uses the client.
+ * commands. So each false alarm doubles the timeout, up to eight times its configured length, until answers are quick
+ * again or another member leads. Times in nanoseconds; owned by the thread that uses the client.
  */
 public final class LeaderWatch
 {
-    private static final int MAX_PATIENCE = 3;
+    private static final int MAX_DOUBLINGS = 3;
     private static final long KEEP_ALIVE_NS = 1_000_000_000L;
 
     private final long intervalNs;
     private final long timeoutNs;
-    private int patience;
+    private int doublings;
     private boolean hasHeard;
     private boolean isAsking;
     private long askedSinceNs;
@@ -42,13 +42,13 @@ public final class LeaderWatch
     /** The search has found the same leader in the same term. */
     public void onFalseAlarm()
     {
-        patience = Math.min(patience + 1, MAX_PATIENCE);
+        doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
     }
 
     /** Another leads, or the same one again. */
     public void onNewLeader()
     {
-        patience = 0;
+        doublings = 0;
     }
 
     /** A message has come; the time of it is that of the next {@link #isDue}. */
@@ -64,7 +64,7 @@ public final class LeaderWatch
         {
             if (isAsking && nowNs - askedSinceNs < timeoutNs / 2)
             {
-                patience = Math.max(patience - 1, 0);
+                doublings = Math.max(doublings - 1, 0);
             }
             onConnected(nowNs);
             return isKeepAliveDue(nowNs);
@@ -95,6 +95,6 @@ public final class LeaderWatch
     /** Whether the leader has not answered within the timeout. Call this after {@link #isDue}. */
     public boolean isLost(final long nowNs)
     {
-        return isAsking && nowNs - askedSinceNs >= timeoutNs << patience;
+        return isAsking && nowNs - askedSinceNs >= timeoutNs << doublings;
     }
 }

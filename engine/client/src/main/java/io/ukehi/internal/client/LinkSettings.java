@@ -6,9 +6,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Settings of a client that concern its media driver and its connections, as in {@code ClientContext}. Null is an Aeron
- * client that this client makes, a directory that it makes, an error handler that prints, and no security. The stream
- * group is that of {@link ClientEndpoint#parse(String, int, List)}.
+ * Settings of a client that concern its media driver and its connections, as in {@code ClientContext}. If the Aeron
+ * client or the directory is null, the client creates its own. A null error handler prints errors, and a null security
+ * directory turns security off. The stream group is that of {@link ClientEndpoint#parse(String, int, List)}.
  */
 public record LinkSettings(
     ClientPort.Factory ports,

@@ -13,12 +13,13 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * A member as a client knows it: the publication to it, and what it has answered. The publication is opened without
- * waiting, again after a while if the driver refuses it (a host name may resolve later), and again when it was closed.
+ * A member as a client knows it: the publication to the member, and what the member has answered. The publication is
+ * opened without waiting, again after a while if the driver refuses it (a host name may resolve later), and again when
+ * it was closed.
  * <p>
- * The publication begins with short terms, grows under load, and carries long messages in parts. A member of a version
- * that takes no parts gets another publication, whose terms hold eight longest messages. Owned by the thread that uses
- * the client.
+ * The publication begins with short term buffers, grows under load, and carries long messages in parts. A member of a
+ * version that takes no parts gets another publication, whose term buffers hold eight longest messages. Owned by the
+ * thread that uses the client.
  */
 public final class Member implements AutoCloseable
 {
@@ -27,7 +28,7 @@ public final class Member implements AutoCloseable
     /**
      * What all members of a client need to open a publication.
      *
-     * @param termLength of the client's settings.
+     * @param termLength the length of a term buffer in the client's settings.
      */
     record Streams(ClientPort port, BufferPool pool, int termLength)
     {
@@ -51,7 +52,7 @@ public final class Member implements AutoCloseable
     /** Longest command that it accepts, in bytes. */
     public int maxCommandLength;
 
-    /** Of its cluster, by its latest answer; 0 if it has none, or is too old to send one. */
+    /** The identity of its cluster, by its latest answer; 0 if it has none, or is too old to send one. */
     public long identity;
     public boolean hasSentIdentity;
     /** Whether and when it was last asked for its identity. */
@@ -68,7 +69,7 @@ public final class Member implements AutoCloseable
     public boolean isUrged;
     public long urgedNs;
 
-    /** Why a subscriber of the log has left it, for people. */
+    /** Why a log subscriber has left it, as readable text. */
     public String remark = "not asked yet";
 
     ClientEndpoint endpoint;
@@ -76,7 +77,7 @@ public final class Member implements AutoCloseable
     ClientEndpoint reported;
     /** Whether the client's settings or the cluster's latest list name it. */
     public boolean isExpected = true;
-    /** On which it answers; null until that is known. */
+    /** The channel on which it answers; null until that is known. */
     String responseChannel;
 
     /** Null until the next attempt. */
@@ -169,7 +170,7 @@ public final class Member implements AutoCloseable
         return wasConnected && !publication.isConnected();
     }
 
-    /** The member may come back upgraded, and without room for long terms. Only its next ConnectReply tells. */
+    /** The member may come back upgraded, and without room for long term buffers. Only its next ConnectReply tells. */
     private void startAgainWithShortTerms()
     {
         isOpen &= !needsLongTerms;

@@ -25,7 +25,7 @@ public final class Members
     private final int streamGroup;
     private Member[] members = {};
     private long reportIndex = -1;
-    /** Of the cluster that has sent the latest report; 0 if it had none. */
+    /** The identity of the cluster that has sent the latest report; 0 if it had none. */
     private long reportIdentity;
 
     /** @param streamGroup as {@link ClientEndpoint#parse(String, int, List)}. */

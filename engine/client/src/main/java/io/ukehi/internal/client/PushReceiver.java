@@ -36,7 +36,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
     private static final int WINDOW_LENGTH = 256 * 1024;
     private static final int HEAD_LENGTH = 16;
     /** Requests without an answer, after which a member counts as one that knows no subscriptions. */
-    private static final int PATIENCE = 4;
+    private static final int MAX_UNANSWERED = 4;
 
     /** Why members give the client no keys, a line each; empty or null if there is nothing to tell. */
     Supplier<String> absence = () -> "";
@@ -187,8 +187,8 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
             }
             else if (record.number() >= next && record.index() >= firstIndex)
             {
-                // Only the record behind a message shows that its entry has sent no more. A leader without
-                // records of progress seldom cuts a piece within an entry, and the number is exact even then.
+                // Only the record after a message shows that its entry has sent no more. A leader without records of
+                // progress seldom ends a piece within an entry, and the number is exact even then.
                 final boolean isLastOfEntry = end - at < PushRecordDecoder.BLOCK_LENGTH ||
                     buffer.getLong(at + PushRecordDecoder.indexEncodingOffset(), LITTLE_ENDIAN) > record.index();
                 passTo(isLastOfEntry ? record.index() + 1 : record.index());
@@ -306,7 +306,7 @@ public final class PushReceiver implements PushSubscription, StreamReceiver.Hand
         {
             return "the client looks for a leader" + absence.get();
         }
-        return null == refusal && receiver.silenceNs(nowNs) > PATIENCE * intervalNs ?
+        return null == refusal && receiver.silenceNs(nowNs) > MAX_UNANSWERED * intervalNs ?
             "the leader does not answer: it may run a version without messages to clients" : refusal;
     }
 

@@ -237,7 +237,7 @@ public final class RequestPublisher
         }
         if (Publication.BACK_PRESSURED == result)
         {
-            // Short terms fill quickly, and a caller that only offers again must get on.
+            // Short term buffers fill quickly, and a caller that only repeats its offer must still make progress.
             transport.port.send();
         }
         return result;

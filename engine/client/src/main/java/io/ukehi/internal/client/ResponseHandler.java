@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Handles the messages of nodes that {@link ResponseAdapter} has checked. A decoder is valid during the call. The image
- * is the Aeron session by which a message came. A subscriber of the log ignores those that have a default.
+ * is the Aeron session by which a message came. A log subscriber ignores the messages whose methods have a default.
  */
 public interface ResponseHandler
 {
@@ -36,7 +36,7 @@ public interface ResponseHandler
     {
     }
 
-    /** A sign of life: a KeepAlive, or a message with replies or an answer, whose own calls follow. */
+    /** A member was heard: it has sent a keep-alive, or a message with replies or an answer, whose own calls follow. */
     default void onHeard(final int image)
     {
     }

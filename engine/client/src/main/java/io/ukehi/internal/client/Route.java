@@ -15,7 +15,7 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * The way from this machine to a member that is reached by UDP, and this machine's address on it.
+ * The route from this machine to a member that is reached by UDP, and this machine's address on it.
  * <p>
  * A media driver's socket keeps the address with which it was connected, and all publications to one member share it,
  * also closed ones that linger. So when the address changes, this class closes the publication, and gives each later

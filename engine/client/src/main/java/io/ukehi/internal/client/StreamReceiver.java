@@ -81,7 +81,7 @@ public final class StreamReceiver
     /**
      * @param firstId      number of the first subscription; the following ones rise. No two receivers of a client may
      *                     use the same numbers.
-     * @param windowLength bytes that may be on their way, at least {@link #MIN_WINDOW_LENGTH}.
+     * @param windowLength bytes that may be in flight, at least {@link #MIN_WINDOW_LENGTH}.
      * @param intervalNs   between two requests to a member that sends nothing.
      */
     public StreamReceiver(
@@ -153,7 +153,7 @@ public final class StreamReceiver
         return isOpen() && isAnswered;
     }
 
-    /** From where on a new subscription continues after all data that was handled. */
+    /** The position at which a new subscription resumes, after all data that was handled. */
     public long position()
     {
         return position;

@@ -10,10 +10,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An outlet whose stream has short terms while it is quiet, and longer ones while it is busy. A stream's terms cannot
- * change, so this class opens another stream and goes on with the old one until the new one is connected. A Handover
- * then ends the old stream and begins the new one, and the {@link MessageAssembler} keeps their order. If the member
- * has no room for a longer stream, the old one stays.
+ * An outlet whose stream has short term buffers while it is quiet, and longer ones while it is busy. A stream's term
+ * buffers cannot change their length, so this class opens another stream and goes on with the old one until the new one
+ * is connected. A Handover then ends the old stream and begins the new one, and the {@link MessageAssembler} keeps
+ * their order. If the member has no room for a longer stream, the old one stays.
  */
 public final class GrowingOutlet implements Outlet
 {
@@ -35,7 +35,7 @@ public final class GrowingOutlet implements Outlet
 
     static final int CONNECT_TICKS = 20;
 
-    /** A stream that carries so many terms in a tick is busy even if it is never full. */
+    /** A stream that carries so many term buffers of data in a tick is busy even if it is never full. */
     private static final int BUSY_TERMS = 4;
 
     /** A stream that is full because nobody reads it carries less. */
@@ -108,7 +108,7 @@ public final class GrowingOutlet implements Outlet
             return 1;
         }
         final int wanted = wantedLength();
-        // A channel may name a term length of its own.
+        // A channel may name its own length of term buffers.
         if (wanted == termLength || waitTicks > 0 || null != previous || !current.isConnected() ||
             current.termLength() != termLength)
         {
@@ -196,7 +196,9 @@ public final class GrowingOutlet implements Outlet
         return result;
     }
 
-    /** Compares with the first stream, because the channels of later ones differ in their term length. */
+    /**
+     * Compares with the first stream, because the channels of later ones differ in the length of their term buffers.
+     */
     @Override
     public boolean isTo(final String channel, final int streamId)
     {

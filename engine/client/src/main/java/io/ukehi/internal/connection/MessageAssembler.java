@@ -113,26 +113,26 @@ public final class MessageAssembler implements FragmentReceiver
     private final IntPredicate images;
     private final BufferPool pool;
     private final int maxLength;
-    private final long patienceNs;
+    private final long timeoutNs;
     private long nowNs;
 
     /**
-     * @param images     tells whether an image exists.
-     * @param maxLength  of a message in bytes.
-     * @param patienceNs after which a message that waits is dropped. Otherwise its stream could never end.
+     * @param images    tells whether an image exists.
+     * @param maxLength the maximum length of a message in bytes.
+     * @param timeoutNs the time after which a message that waits is dropped. Otherwise its stream could never end.
      */
     public MessageAssembler(
         final Receiver receiver,
         final IntPredicate images,
         final BufferPool pool,
         final int maxLength,
-        final long patienceNs)
+        final long timeoutNs)
     {
         this.receiver = receiver;
         this.images = images;
         this.pool = pool;
         this.maxLength = Math.max(maxLength, MessageSender.SHORT_LENGTH);
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     @Override
@@ -172,7 +172,7 @@ public final class MessageAssembler implements FragmentReceiver
     {
         inflow.heldSinceNs = inflow.isHeld ? inflow.heldSinceNs : nowNs;
         inflow.isHeld = true;
-        final boolean isOverdue = nowNs - inflow.heldSinceNs >= patienceNs;
+        final boolean isOverdue = nowNs - inflow.heldSinceNs >= timeoutNs;
         if (isOverdue)
         {
             inflow.hasDropped = true;

@@ -23,7 +23,7 @@ public final class MessageSender
     /** Null until it is needed. */
     private UnsafeBuffer own;
     private UnsafeBuffer message;
-    /** Of the message that waits; 0 if none does. */
+    /** The length of the message that waits; 0 if none does. */
     private int length;
     private int sentLength;
     private boolean isFull;

@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * One direction of a connection between a client and a member. It delivers fragments in order, and has a bounded
- * buffer. It is opened without waiting, and once it is lost it stays so. {@code AsyncPublication} implements it with
- * Aeron, and the simulator without. No method blocks. One thread uses it.
+ * buffer. It is opened without waiting, and it is never opened again once it is lost. {@code AsyncPublication}
+ * implements it with Aeron, and the simulator without. No method blocks. One thread uses it.
  */
 public interface Outlet extends AutoCloseable
 {

@@ -3,13 +3,13 @@ package io.ukehi.internal.connection;
 /**
  * The lengths of term buffers that a connection's stream may have, in bytes.
  *
- * @param least  of a new stream, and of one that has become quiet.
- * @param most   of a busy stream.
+ * @param least  the length for a new stream, and for one that has become quiet.
+ * @param most   the length for a busy stream.
  * @param tickNs interval in which a stream's load is judged.
  */
 public record TermLengths(int least, int most, long tickNs)
 {
-    /** Aeron's shortest term. It allows 32 KiB in flight. */
+    /** Aeron's shortest term buffer. It allows 32 KiB in flight. */
     public static final int SHORT = 64 * 1024;
 
     /** Allows 4 MiB in flight, which a far client needs. */
@@ -21,7 +21,7 @@ public record TermLengths(int least, int most, long tickNs)
     private static final int META_DATA_LENGTH = 4096;
     private static final int GROWTH_FACTOR = 16;
 
-    /** Bytes of shared memory that a stream takes when all its terms have been used. */
+    /** Bytes of shared memory that a stream takes when all its term buffers have been used. */
     public static long streamLength(final int termLength)
     {
         return (long)TERMS * termLength + META_DATA_LENGTH;

@@ -133,7 +133,7 @@ public final class Credentials
         final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(authorities);
         context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        // No ticket may live so long (RFC 8446, 4.6.1), so the JDK issues none, and each agreement proves the keys.
+        // No ticket may live so long (RFC 8446, 4.6.1), so the JDK issues none, and each key exchange proves the keys.
         context.getServerSessionContext().setSessionTimeout((int)Duration.ofDays(8).toSeconds());
         sockets = context.getSocketFactory();
     }
@@ -330,7 +330,7 @@ public final class Credentials
         return Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
     }
 
-    /** Whether it is time to renew: 30 days before the end, or in the last quarter of a short life. */
+    /** Whether it is time to renew: 30 days before the end, or in the last quarter of a short validity period. */
     public boolean isEndingSoon()
     {
         final Instant end = firstToEnd().getNotAfter().toInstant();

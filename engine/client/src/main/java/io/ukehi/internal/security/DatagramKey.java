@@ -15,7 +15,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A key for datagrams in one direction. The receiver has drawn it for one agreement, so no earlier datagram opens.
+ * A key for datagrams in one direction. The receiver has generated it at random for one key exchange, so it opens no
+ * earlier datagram.
  * <pre>
  *    0  key id    int32   below 0, so that a process without security sees an invalid frame
  *    4  1, 0      2 bytes a plain datagram has Aeron's version here, which is 0
@@ -46,9 +47,9 @@ public abstract sealed class DatagramKey
 
     final int id;
     final long sinceNs = System.nanoTime();
-    /** With which the other side has agreed on this key. Set before the key is used. */
+    /** The certificates that the other side presented in the key exchange. Set before the key is used. */
     List<X509Certificate> chain;
-    final Instant agreed = Instant.now();
+    final Instant exchanged = Instant.now();
     /** Only the driver's thread uses it. */
     long blocks;
     private final SecretKeySpec secret;

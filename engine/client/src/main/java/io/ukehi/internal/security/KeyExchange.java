@@ -21,7 +21,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * One agreement on keys: a connection of TLS 1.3 with certificates on both sides and the ALPN name {@code ukehi/1}.
+ * One key exchange: a connection of TLS 1.3 with certificates on both sides and the ALPN name {@code ukehi/1}.
  * <pre>
  *   asker                    member
  *   offer         --&gt;        opens with its own key from now on
@@ -30,7 +30,8 @@ import javax.net.ssl.SSLSocket;
  *
  *   offer: process (8 bytes) | key id (4) | key (32), big-endian
  * </pre>
- * Each side offers the key with which the other one seals. So a side never opens with a key that it has not just drawn.
+ * Each side offers the key with which the other one seals. So a side never opens with a key that it has not just
+ * generated.
  */
 final class KeyExchange
 {
@@ -80,7 +81,7 @@ final class KeyExchange
         // No session is resumed, so none is kept.
         socket.getSession().invalidate();
         in = new DataInputStream(socket.getInputStream());
-        keyId = keyring.drawKeyId();
+        keyId = keyring.chooseKeyId();
         keyring.random.nextBytes(secret);
     }
 

@@ -14,8 +14,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.agrona.CloseHelper;
 
 /**
- * The member behind one UDP address. This process asks for keys at the same address with TCP: at first, when the keys
- * are old, when its own files have changed, and when the member is silent, since it may have restarted.
+ * The link to the member at one UDP address. This process asks for keys at the same address with TCP: at first, when
+ * the keys are old, when its own files have changed, and when the member is silent, since it may have restarted.
  */
 public final class KeyLink
 {
@@ -25,7 +25,7 @@ public final class KeyLink
     private static final long HANDSHAKE_PAUSE_NS = SECONDS.toNanos(1);
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     /** A start or restart is no reason for a warning. The alert for a member that is down waits as long. */
-    private static final long PATIENCE_NS = SECONDS.toNanos(60);
+    private static final long WARNING_DELAY_NS = SECONDS.toNanos(60);
 
     private final Keyring keyring;
     private final boolean isPlainAllowed;
@@ -35,7 +35,7 @@ public final class KeyLink
     /** Hands the fields below from the driver's thread to the asking one, and back. */
     volatile boolean isAsking;
     volatile boolean isClosed;
-    private int agreedRound;
+    private int exchangedRound;
     private long nextAskNs = heardNs - HANDSHAKE_PAUSE_NS;
     private long failingSinceNs;
     private boolean isFailing;
@@ -65,7 +65,7 @@ public final class KeyLink
         heardNs = nowNs;
     }
 
-    /** Driver's thread, before each datagram: begins an agreement if one is due. */
+    /** Driver's thread, before each datagram: begins a key exchange if one is due. */
     public void onSend(final InetSocketAddress address, final long nowNs)
     {
         if (isAsking || nowNs - nextAskNs < 0)
@@ -74,7 +74,7 @@ public final class KeyLink
         }
         final Partner known = partner();
         if (null == known || known.needsKeys(nowNs, keyring.renewalNs) || nowNs - heardNs > SILENCE_NS ||
-            agreedRound != keyring.round.get())
+            exchangedRound != keyring.round.get())
         {
             isAsking = true;
             if (!hasAsked && !keyring.isMember())
@@ -126,7 +126,7 @@ public final class KeyLink
                 () -> CloseHelper.quietClose(socket), KeyExchange.TIMEOUT_MS, MILLISECONDS);
             partner = KeyExchange.ask(keyring, socket);
             heardNs = System.nanoTime();
-            agreedRound = round;
+            exchangedRound = round;
             isFailing = false;
             pauseNs = CONNECT_PAUSE_NS;
             problems.remove(address);
@@ -177,14 +177,15 @@ public final class KeyLink
                 keyring.rights.onGone(this);
                 if (!keyring.isMember())
                 {
-                    // The member may come back with its old keys, and only an agreement brings its answer back.
-                    agreedRound = keyring.round.get() - 1;
+                    // The member may come back with its old keys, and only a key exchange brings its answer back.
+                    exchangedRound = keyring.round.get() - 1;
                 }
             }
         }
         final boolean isLasting =
-            isConnected && !KeyExchange.isBreak(failure) || askedNs - failingSinceNs > PATIENCE_NS;
-        // A client does without a silent member, and so does a switch to or from security. But keys in use will end.
+            isConnected && !KeyExchange.isBreak(failure) || askedNs - failingSinceNs > WARNING_DELAY_NS;
+        // A client can do without a silent member, and so can a cluster that switches security on or off. But keys that
+        // are in use will expire.
         final boolean isInUse = null != partner() && askedNs - heardNs <= SILENCE_NS;
         if (isLasting && (isInUse || keyring.isMember() && !isPlainAllowed))
         {

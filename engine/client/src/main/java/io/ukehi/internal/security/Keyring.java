@@ -31,7 +31,7 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * The credentials of a process, its partners and their keys. Its own threads agree on keys and read the files again.
+ * The credentials of a process, its partners and their keys. Its own threads exchange keys and read the files again.
  * The driver's thread finds keys without a lock.
  */
 public final class Keyring implements AutoCloseable
@@ -177,7 +177,7 @@ public final class Keyring implements AutoCloseable
     }
 
     /** An id for a new opening key. */
-    int drawKeyId()
+    int chooseKeyId()
     {
         int id;
         do
@@ -189,8 +189,8 @@ public final class Keyring implements AutoCloseable
     }
 
     /**
-     * Admits a process, and opens its datagrams with a new key. The check is under the lock, so that an agreement which
-     * began with older files cannot bring back a process that the present ones refuse.
+     * Admits a process, and opens its datagrams with a new key. The check is under the lock, so that a key exchange
+     * which began with older files cannot bring back a process that the present ones refuse.
      */
     synchronized Admission admit(
         final List<X509Certificate> chain, final long otherProcess, final int keyId, final byte[] secret)
@@ -199,7 +199,7 @@ public final class Keyring implements AutoCloseable
         final ClientIdentity identity = credentials.admit(chain, Instant.now());
         if (keys.containsKey(keyId))
         {
-            throw new GeneralSecurityException("two agreements have drawn the same id");
+            throw new GeneralSecurityException("two key exchanges have chosen the same key id");
         }
         final Partner partner = partners.values().stream()
             .filter(known -> known.process == otherProcess && known.name.equals(identity.name()))
@@ -389,15 +389,15 @@ public final class Keyring implements AutoCloseable
     }
 
     /**
-     * Judges each key by the certificate with which it was agreed. A thief of an old certificate can claim the process
-     * of its owner, and must not gain from the owner's new one.
+     * Judges each key by the certificate that was presented in its key exchange. A thief of an old certificate can
+     * claim the process of its owner, and must not gain from the owner's new one.
      */
     private synchronized void replace(final Credentials next)
     {
         credentials = next;
         for (final Partner partner : partners.values())
         {
-            if (partner.openingKeys.removeIf(key -> isRefused(key, key.agreed)) && partner.openingKeys.isEmpty())
+            if (partner.openingKeys.removeIf(key -> isRefused(key, key.exchanged)) && partner.openingKeys.isEmpty())
             {
                 // If it still runs it asks again, and learns of the refusal.
                 dropKeys(partner);
@@ -441,7 +441,7 @@ public final class Keyring implements AutoCloseable
     {
         try
         {
-            return credentials.admit(key.chain, key.agreed);
+            return credentials.admit(key.chain, key.exchanged);
         }
         catch (final GeneralSecurityException ignore)
         {

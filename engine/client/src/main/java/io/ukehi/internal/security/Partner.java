@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Another process, with which this one has agreed on keys. It stays the same object when keys and certificates change.
+ * Another process, with which this one has exchanged keys. It stays the same object when keys and certificates change.
  * The {@link Keyring} changes it under its lock; any thread reads the volatile fields.
  */
 public final class Partner
@@ -13,7 +13,10 @@ public final class Partner
     /** Names it within this process. */
     public final long number;
     public final String name;
-    /** It has drawn this at its start. Only the name is certified, so the two together tell processes apart. */
+    /**
+     * The random number that the process chose at its start. Only the name is certified, so the two together tell
+     * processes apart.
+     */
     final long process;
     /** The newest comes last. */
     final List<DatagramKey.Opening> openingKeys = new ArrayList<>();
@@ -24,7 +27,7 @@ public final class Partner
     volatile ClientIdentity.Role grantedRole;
     volatile DatagramKey.Sealing sealingKey;
     volatile DatagramKey.Opening newestOpeningKey;
-    /** Whether another process with its name has come since the last agreement, as after a restart. */
+    /** Whether another process with its name has come since the last key exchange, as after a restart. */
     volatile boolean isInDoubt;
 
     Partner(final long number, final String name, final long process)
@@ -67,7 +70,7 @@ public final class Partner
         return null != grantedRole && isMember();
     }
 
-    /** Time since a datagram or an agreement. */
+    /** Time since a datagram or a key exchange. */
     long silenceNs(final long nowNs)
     {
         long silenceNs = Long.MAX_VALUE;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * What the members have granted a client in their latest agreements. Each member has its own file of roles, and a
+ * What the members have granted a client in their latest key exchanges. Each member has its own file of roles, and a
  * client cannot know here which of them leads. So it loses a right only when no member that answers grants it. The
  * keyring's threads and the driver's thread report, and the client's thread asks.
  */
@@ -140,9 +140,9 @@ public final class Rights
     }
 
     /**
-     * Whether the members take no commands of this client. They may have raised its role since the last agreement. So
-     * if that is not recent, this asks them again, and says no until they answer, for a second at most. A client that
-     * is refused asks every second anyway.
+     * Whether the members take no commands of this client. They may have raised its role since the last key exchange.
+     * So if that is not recent, this asks them again, and says no until they answer, for a second at most. A client
+     * that is refused asks every second anyway.
      */
     public boolean isReadOnly()
     {

@@ -22,10 +22,12 @@ public final class MemberDriver
     }
 
     /**
-     * The same at every start of a member, so that the next process removes the files of a killed one.
+     * Returns a name that is the same at every start of a member, so that the next process removes the files of a
+     * killed one.
      *
      * @param aeronDirectory Aeron's default directory.
-     * @param dataDirectory  of the member; members of different clusters may have the same ids.
+     * @param dataDirectory  the member's data directory, which is part of the name because members of different
+     *                       clusters may have the same ids.
      */
     public static String directoryName(
         final String aeronDirectory,

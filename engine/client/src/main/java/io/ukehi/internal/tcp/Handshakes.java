@@ -18,8 +18,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BiConsumer;
 
 /**
- * The handshakes of a port, each on a thread. If all places are taken, a connection waits until a handshake ends or has
- * stalled. Ending younger ones would let none finish when many clients come at once. The port's thread owns this.
+ * Runs the TLS handshakes of a port, each on its own thread. If all places are taken, a connection waits until a
+ * handshake ends or has stalled. Ending younger ones would let none finish when many clients come at once. The port's
+ * thread owns this.
  */
 final class Handshakes implements AutoCloseable
 {

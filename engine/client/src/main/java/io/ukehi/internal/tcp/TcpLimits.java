@@ -3,9 +3,9 @@ package io.ukehi.internal.tcp;
 import io.ukehi.internal.os.MachineLimits;
 
 /**
- * What a member's TCP ports may take. All limits follow from one figure, which is lower where the machine allows the
- * process few threads or descriptors. The ports then take at most half of the threads and a quarter of the
- * descriptors, unless the figure is already at its least.
+ * The threads, descriptors and connections that a member's TCP ports may use. All limits follow from one figure, which
+ * is lower where the machine allows the process few threads or descriptors. The ports then take at most half of the
+ * threads and a quarter of the descriptors, unless the figure is already at its least.
  *
  * @param connections how many connections a port keeps that have not yet sent what they want.
  */

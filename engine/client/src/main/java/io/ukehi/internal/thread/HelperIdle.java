@@ -9,9 +9,9 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Lets a helper thread of a node sleep until the duty cycle {@link #wake() wakes} it. Some of its work depends on time,
- * so it also wakes by itself. Each sleep lasts as long as it has found no work, up to a longest time. When it has done
- * something, it wakes the duty cycle, which may sleep, too. Three helper threads that looked for work every 50 us took
- * a fifth of two processors. One instance for one thread.
+ * so it also wakes by itself. Each sleep is as long as the time for which the thread has found no work, up to a longest
+ * time. When it has done something, it wakes the duty cycle, which may sleep, too. Three helper threads that looked for
+ * work every 50 us took a fifth of two CPUs. One instance for one thread.
  */
 public final class HelperIdle implements IdleStrategy
 {
@@ -69,8 +69,8 @@ public final class HelperIdle implements IdleStrategy
     }
 
     /**
-     * For a log's flusher. If the flusher writes and forces entries, it stays awake for a moment, because a busy log
-     * soon has the next batch.
+     * Creates the idle strategy for a log's flusher. If the flusher writes and fsyncs entries, it stays awake for a
+     * moment, because a busy log soon has the next batch.
      *
      * @param pauseNs    how long it gathers entries after a batch, if more have come meanwhile.
      * @param minSleepNs shortest time asleep.

@@ -77,7 +77,7 @@ class ContiguousFramesTest
         assertEquals(List.of(HEADER, 96), runs());
     }
 
-    /** Of padding only the header is sent, and the next datagram is of the next term. */
+    /** Of padding only the header is sent, and the next datagram is of the next term buffer. */
     @Test
     void shouldEndAfterPadding()
     {

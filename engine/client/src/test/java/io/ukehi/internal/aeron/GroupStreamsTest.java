@@ -35,12 +35,12 @@ class GroupStreamsTest
     }
 
     @Test
-    void shouldDrawOnlyStreamsOnWhichReleasedMembersAnswerInEveryGroup()
+    void shouldChooseOnlyStreamsOnWhichReleasedMembersAnswerInEveryGroup()
     {
         final Random random = new Random(3);
         for (int i = 0; i < 10_000; i++)
         {
-            final int stream = GroupStreams.drawForClient(random);
+            final int stream = GroupStreams.chooseForClient(random);
             assertFalse(GroupStreams.isNodes(stream));
             assertFalse(stream % 1000 >= 100 && stream % 1000 <= 227, "stream " + stream);
         }

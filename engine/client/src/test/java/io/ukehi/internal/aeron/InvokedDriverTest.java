@@ -29,7 +29,7 @@ class InvokedDriverTest
         assertEquals(1, driver.cycles);
     }
 
-    /** Nothing is behind a short datagram: what waits for it should not wait for another cycle. */
+    /** Nothing comes after a short datagram: what waits for it should not wait for another cycle. */
     @Test
     void shouldRunOnceForAShortMessage()
     {

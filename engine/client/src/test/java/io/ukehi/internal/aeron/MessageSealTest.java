@@ -31,7 +31,7 @@ class MessageSealTest
             crc.update(bytes, 3, 8);
             crc.update(bytes, 3 + 12, length - 12);
             assertEquals((int)crc.getValue(), ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt(3 + 8));
-            assertTrue(seal.isSound(buffer, 3, length));
+            assertTrue(seal.isValid(buffer, 3, length));
         }
     }
 
@@ -46,7 +46,7 @@ class MessageSealTest
         seal.seal(offHeap, 31, 100);
 
         assertEquals(onHeap.getInt(8), offHeap.getInt(31 + 8));
-        assertTrue(seal.isSound(offHeap, 31, 100));
+        assertTrue(seal.isValid(offHeap, 31, 100));
     }
 
     @Test
@@ -57,10 +57,10 @@ class MessageSealTest
         for (int bit = 0; bit < 97 * 8; bit++)
         {
             flip(buffer, bit);
-            assertFalse(seal.isSound(buffer, 0, 97), "bit " + bit);
+            assertFalse(seal.isValid(buffer, 0, 97), "bit " + bit);
             flip(buffer, bit);
         }
-        assertTrue(seal.isSound(buffer, 0, 97));
+        assertTrue(seal.isValid(buffer, 0, 97));
     }
 
     @Test
@@ -70,7 +70,7 @@ class MessageSealTest
         seal.seal(buffer, 0, 60);
         for (int length = 0; length <= 97; length++)
         {
-            assertEquals(60 == length, seal.isSound(buffer, 0, length), "length " + length);
+            assertEquals(60 == length, seal.isValid(buffer, 0, length), "length " + length);
         }
     }
 
@@ -79,8 +79,8 @@ class MessageSealTest
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[20]);
         assertThrows(Invariant.Violation.class, () -> seal.seal(buffer, 0, 11));
-        assertFalse(seal.isSound(buffer, 0, 11));
-        assertFalse(seal.isSound(new UnsafeBuffer(new byte[0]), 0, 0));
+        assertFalse(seal.isValid(buffer, 0, 11));
+        assertFalse(seal.isValid(new UnsafeBuffer(new byte[0]), 0, 0));
     }
 
     private byte[] randomBytes(final int length)

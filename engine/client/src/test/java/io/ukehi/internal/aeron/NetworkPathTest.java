@@ -324,7 +324,7 @@ class NetworkPathTest
 
     /** Without work a shared driver wakes no group. */
     @Test
-    void shouldCountAMessageBehindAHeartbeatAsWork() throws IOException
+    void shouldCountAMessageAfterAHeartbeatAsWork() throws IOException
     {
         launch(true, true);
         connect(relay.port(), MTU);

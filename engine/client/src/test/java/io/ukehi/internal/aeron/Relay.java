@@ -58,7 +58,9 @@ final class Relay implements AutoCloseable
         }
     }
 
-    /** Joins datagrams as a network card does. The kernel cuts them again for a socket that has not asked for that. */
+    /**
+     * Joins datagrams as a network card does. The kernel splits them again for a socket that has not asked for that.
+     */
     void deliver(final List<byte[]> datagrams) throws IOException
     {
         int next = 0;

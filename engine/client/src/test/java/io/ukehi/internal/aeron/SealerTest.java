@@ -53,7 +53,7 @@ class SealerTest
     private DriverSecurity member;
 
     @BeforeEach
-    void agree(@TempDir final Path directory) throws Exception
+    void exchangeKeys(@TempDir final Path directory) throws Exception
     {
         final Pki pki = new Pki(directory);
         member = new DriverSecurity(pki.issue("host1", Role.MEMBER).toString(), 8, false, Throwable::printStackTrace);
@@ -311,7 +311,7 @@ class SealerTest
         assertTrue(peer.socket.isWaiting());
     }
 
-    /** Lets a socket's link agree on keys with the member. */
+    /** Lets a socket's link exchange keys with the member. */
     private void awaitKeys(final SealedSends sends)
     {
         await(() ->

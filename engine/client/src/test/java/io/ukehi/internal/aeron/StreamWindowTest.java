@@ -109,7 +109,7 @@ class StreamWindowTest
         assertEquals(1024, window.onData(Integer.MAX_VALUE, 6144, 1024));
         assertEquals(0, window.onData(Integer.MAX_VALUE, 5120, 1024), "the repair");
         assertEquals(32, window.onData(Integer.MAX_VALUE, 7200, 0), "a heartbeat");
-        assertEquals(64, window.onData(Integer.MIN_VALUE, 64, 32), "in the next term");
+        assertEquals(64, window.onData(Integer.MIN_VALUE, 64, 32), "in the next term buffer");
     }
 
     @Test
@@ -117,7 +117,7 @@ class StreamWindowTest
     {
         run(100, 1000);
         assertTrue(window.mayAsk(7, 0, 100_000, nowNs));
-        assertFalse(window.mayAsk(7, 50_000, 50_000, nowNs + 100 * MS), "the rest is under way");
+        assertFalse(window.mayAsk(7, 50_000, 50_000, nowNs + 100 * MS), "the rest is in flight");
         assertTrue(window.mayAsk(7, 0, MTU, nowNs + 100 * MS));
         assertTrue(window.mayAsk(7, 50_000, 50_000, nowNs + 130 * MS));
     }

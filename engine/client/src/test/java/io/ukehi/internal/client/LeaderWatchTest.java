@@ -44,7 +44,7 @@ class LeaderWatchTest
     }
 
     @Test
-    void shouldGiveASignOfLifeOnceASecondWhileItOnlyListens()
+    void shouldSendAKeepAliveOnceASecondWhileItOnlyListens()
     {
         int count = 0;
         for (long nowNs = 0; nowNs <= 10_000_000_000L; nowNs += 100_000_000L)

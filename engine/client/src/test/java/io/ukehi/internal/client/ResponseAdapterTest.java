@@ -160,7 +160,7 @@ class ResponseAdapterTest implements ResponseHandler
     }
 
     @Test
-    void shouldDropEveryCutMessage()
+    void shouldDropEveryTruncatedMessage()
     {
         final int whole = length;
         for (length = 0; length < whole; length++)

@@ -107,7 +107,7 @@ class RingerTest
         }
     }
 
-    /** Work is handed over as Aeron does, without a barrier behind it. A ring that is missing is never made up for. */
+    /** Work is handed over as Aeron does, without a barrier after it. A ring that is missing is never made up for. */
     @Test
     void shouldWakeTheNodeForAllThatItHandsOver() throws Exception
     {

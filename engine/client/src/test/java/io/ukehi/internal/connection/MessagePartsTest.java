@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessagePartsTest
 {
     private static final int MAX_LENGTH = 100_000;
-    private static final long PATIENCE_NS = 10 * BufferPool.RECALL_INTERVAL_NS;
+    private static final long TIMEOUT_NS = 10 * BufferPool.RECALL_INTERVAL_NS;
 
     private final Arrivals arrivals = new Arrivals();
     private final BufferPool sendersPool = new BufferPool(Long.MAX_VALUE);
     /** It has room for one long message. */
     private final BufferPool pool = new BufferPool(BufferPool.capacityFor(MAX_LENGTH));
     private final MessageAssembler assembler =
-        new MessageAssembler(arrivals, image -> true, pool, MAX_LENGTH, PATIENCE_NS);
+        new MessageAssembler(arrivals, image -> true, pool, MAX_LENGTH, TIMEOUT_NS);
     private final MemoryOutlet one = new MemoryOutlet(1, TermLengths.SHORT);
     private final MemoryOutlet other = new MemoryOutlet(2, TermLengths.SHORT);
 
@@ -145,7 +145,7 @@ class MessagePartsTest
         arrivals.isTaking = false;
         deliverAll(one);
         assertFalse(one.isDrained());
-        assembler.doWork(PATIENCE_NS);
+        assembler.doWork(TIMEOUT_NS);
         deliverAll(one);
         assertTrue(one.isDrained());
         assertEquals(0, pool.lentLength());

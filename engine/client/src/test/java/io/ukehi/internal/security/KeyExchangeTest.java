@@ -181,7 +181,7 @@ class KeyExchangeTest
         assertNull(client.partner(1));
     }
 
-    /** As when a command ends, or a member stops, in the middle of an agreement. */
+    /** As when a command ends, or a member stops, in the middle of a key exchange. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void shouldNotWarnWhenAnAskerGoesAway(final boolean isAfterHandshake, final boolean isReset) throws Exception
@@ -309,7 +309,7 @@ class KeyExchangeTest
     }
 
     @Test
-    void shouldTellTheNewRoleWhenItIsLoweredDuringTheAgreement() throws Exception
+    void shouldTellTheNewRoleWhenItIsLoweredDuringTheKeyExchange() throws Exception
     {
         final Future<Partner> asked;
         synchronized (member)

@@ -53,7 +53,7 @@ class KeyringTest
     {
         final Path files = Files.exists(pki.of(name)) ? pki.of(name) : pki.issue(name, role);
         final Partner partner = member.admit(Credentials.certificates(Credentials.Texts.read(files).certificate(), ""),
-            ++process, member.drawKeyId(), new byte[DatagramKey.SECRET_LENGTH]).partner();
+            ++process, member.chooseKeyId(), new byte[DatagramKey.SECRET_LENGTH]).partner();
         partner.newestOpeningKey.usedNs = ++busyNs;
         return partner;
     }
@@ -144,7 +144,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldServeTheDriversThreadWhileAnAgreementHasTheLock() throws Exception
+    void shouldServeTheDriversThreadWhileAKeyExchangeHasTheLock() throws Exception
     {
         final Partner shop = admit("shop", Role.WRITE);
         final FutureTask<Boolean> driver = new FutureTask<>(() ->

@@ -31,7 +31,7 @@ class ClientMessageEncoderTest
 
     private void shouldBeSound(final int length)
     {
-        assertTrue(seal.isSound(encoder.buffer(), 0, length));
+        assertTrue(seal.isValid(encoder.buffer(), 0, length));
     }
 
     @Test
@@ -75,7 +75,7 @@ class ClientMessageEncoderTest
             at += ClientMessageEncoder.replyRecordLength(length);
         }
         encoder.sealReply(target, from, at - from, 5);
-        assertTrue(seal.isSound(target, from, at - from));
+        assertTrue(seal.isValid(target, from, at - from));
 
         final ReplyDecoder reply = new ReplyDecoder().wrapAndApplyHeader(target, from, header);
         assertEquals(from + ClientMessageEncoder.REPLY_HEAD_LENGTH, reply.limit());

@@ -140,7 +140,7 @@ final class ClientProbe implements AutoCloseable
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int length, final Header ignored)
     {
-        assertTrue(seal.isSound(buffer, offset, length));
+        assertTrue(seal.isValid(buffer, offset, length));
         header.wrap(buffer, offset);
         final int blockOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         final int blockLength = header.blockLength();

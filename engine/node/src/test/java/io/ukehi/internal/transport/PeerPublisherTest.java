@@ -98,8 +98,8 @@ class PeerPublisherTest
         publisher.send(append(TO_ID, 1, 2, 3, 4, 5).body(log, 8, 64));
         final MessageSeal seal = new MessageSeal();
         final UnsafeBuffer message = new UnsafeBuffer(link.message);
-        assertTrue(seal.isSound(message, 0, PeerMessageSamples.APPEND_COVERED));
-        assertFalse(seal.isSound(message, 0, link.message.length));
+        assertTrue(seal.isValid(message, 0, PeerMessageSamples.APPEND_COVERED));
+        assertFalse(seal.isValid(message, 0, link.message.length));
     }
 
     private String checksum()
