@@ -103,14 +103,14 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} ends when its shared memory is full"
+          summary: "{{ $labels.instance }} has little shared memory left, and crashes when that is full"
           runbook: monitoring.md#alerts
       - alert: UkehiSlowDisk
         expr: histogram_quantile(0.99, rate(ukehi_force_duration_seconds_bucket[5m])) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to force"
+          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} (p99) to fsync"
           runbook: monitoring.md#alerts
       - alert: UkehiSlowCommits
         expr: histogram_quantile(0.99, rate(ukehi_commit_duration_seconds_bucket[5m])) > 0.1
@@ -124,11 +124,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is often paused: too little processor time, or slow commands"
+          summary: "{{ $labels.instance }} is often paused: too little CPU time, or slow commands"
           runbook: monitoring.md#alerts
       - alert: UkehiClientsRefused
         expr: increase(ukehi_clients_disconnected_total{reason="session_limit"}[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses clients: see ukehi.session.limit"
+          summary: "{{ $labels.instance }} is refusing clients: see ukehi.session.limit"
           runbook: monitoring.md#alerts

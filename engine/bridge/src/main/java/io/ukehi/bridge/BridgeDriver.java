@@ -25,16 +25,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * The Aeron client of a service, and what else it expects in its context. Services write and read snapshots through
- * final classes of Aeron, which need a media driver.
+ * Provides the Aeron client of a service, and whatever else the service expects in its context. Services write and read
+ * snapshots through final classes of Aeron, which need a media driver.
  */
 final class BridgeDriver implements AutoCloseable
 {
-    /** Three terms of Aeron's default length for a snapshot, twice, and the driver's own files. */
+    /** Twice the three term buffers of a snapshot at Aeron's default length, and the driver's own files. */
     private static final long NEEDED_LENGTH = 400L * 1024 * 1024;
 
-    /** A pause of this process must not count as the end of a driver in it, which tells its end itself. */
-    private static final long PATIENCE_NS = TimeUnit.DAYS.toNanos(365);
+    /**
+     * Practically no timeout: a pause of this process must not count as the death of a driver within it. Such a driver
+     * reports its own end.
+     */
+    private static final long LIVENESS_TIMEOUT_NS = TimeUnit.DAYS.toNanos(365);
 
     private final ClusteredServiceContainer.Context context;
     private final String directoryName;
@@ -96,14 +99,14 @@ final class BridgeDriver implements AutoCloseable
                 driver = MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(directory.name())
                     .threadingMode(ThreadingMode.SHARED).errorHandler(this::onDriverError)
                     .counterValuesBufferLength(io.aeron.driver.Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
-                    .clientLivenessTimeoutNs(PATIENCE_NS).publicationUnblockTimeoutNs(2 * PATIENCE_NS)
+                    .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS)
                     .dirDeleteOnStart(true).dirDeleteOnShutdown(true));
             }
             context.aeronDirectoryName(null == driver ? directoryName : directory.name());
             final Aeron.Context client = new Aeron.Context().aeronDirectoryName(context.aeronDirectoryName());
             if (null != driver)
             {
-                client.driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PATIENCE_NS));
+                client.driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(LIVENESS_TIMEOUT_NS));
             }
             context.aeron(Aeron.connect(client
                 .errorHandler(context.errorHandler()).subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)));

@@ -6,7 +6,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.logbuffer.BufferClaim;
 import org.agrona.DirectBuffer;
 
-/** A client's session, as the service sees it. The client is behind a gateway, or a {@code UkehiClient}. */
+/** A client's session, as the service sees it. The client connects through a gateway, or is a {@code UkehiClient}. */
 final class BridgeSession implements ClientSession, Outgoing.Target
 {
     /** In place of an owner: its gateway is gone, and none has taken it over yet. */

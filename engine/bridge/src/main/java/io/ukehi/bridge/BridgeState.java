@@ -20,8 +20,8 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What the bridge replicates beside the service: all that Aeron's consensus module keeps for it. In a snapshot it
- * comes before the service's messages. Each record begins with its kind (4); all is little-endian:
+ * The state that the bridge replicates beside the service: all that Aeron's consensus module keeps for it. In a
+ * snapshot it comes before the service's messages. Each record begins with its kind (4); all is little-endian:
  * <pre>
  *   1 head      version (4) | position | term | time | next session id | last early deadline | traffic (8 each) |
  *               time unit (4) | version of the application (4)

@@ -32,19 +32,22 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the newest snapshot of a stopped member of Aeron Cluster, and writes it as a backup of Ukehi for a {@link
- * ServiceBridge}: the service's state, pending timers, its messages to itself, and the sessions. It changes none of the
- * member's files, so the old cluster can start again.
+ * Reads the newest snapshot of a stopped member of Aeron Cluster, and writes it as a backup of Ukehi for a
+ * {@link ServiceBridge}. The backup has the service's state, its pending timers, its messages to itself, and the
+ * sessions. The import changes none of the member's files, so the old cluster can start again.
  */
 public final class ClusterImport
 {
     /**
      * What was imported.
      *
-     * @param time           of the snapshot.
-     * @param logPosition    of the snapshot.
-     * @param stateLength    bytes that the service has written.
-     * @param discardedBytes of the log after the snapshot; -1 if the end of the log is unknown.
+     * @param time           the time of the snapshot.
+     * @param logPosition    the position of the snapshot in the log of Aeron Cluster.
+     * @param stateLength    the number of bytes that the service has written into the snapshot.
+     * @param sessions       the number of sessions.
+     * @param timers         the number of pending timers.
+     * @param messages       the number of messages that the service has sent to itself and not yet handled.
+     * @param discardedBytes the number of bytes in the log after the snapshot; -1 if the end of the log is unknown.
      */
     public record Summary(
         Instant time, long logPosition, long stateLength, int sessions, int timers, int messages, long discardedBytes)
@@ -108,11 +111,13 @@ public final class ClusterImport
     /**
      * Writes a backup, from which {@code ukehi restore} makes data directories.
      *
-     * @param clusterDirectory of the member, with its {@code recording.log}. Use the last leader's.
-     * @param archiveDirectory of the same member.
+     * @param clusterDirectory the member's cluster directory, which has its {@code recording.log}. Use that of the last
+     *                         leader.
+     * @param archiveDirectory the archive directory of the same member.
      * @param backup           the file to write; replaced if it exists.
-     * @param clusterId        of the new cluster, as in {@code ukehi.cluster.id}.
-     * @param mayDiscardLog    whether to go on if the log does not end with the snapshot. Its rest is then lost.
+     * @param clusterId        the id of the new cluster, as in {@code ukehi.cluster.id}.
+     * @param mayDiscardLog    whether to go on if the log continues after the snapshot. The rest of the log is then
+     *                         lost.
      * @throws IllegalArgumentException if a directory is not that of a member.
      * @throws IllegalStateException    if there is no usable snapshot, or the log continues after it.
      */

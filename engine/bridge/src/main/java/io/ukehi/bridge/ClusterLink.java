@@ -19,8 +19,8 @@ import org.agrona.DirectBuffer;
  * answer.
  * <p>
  * The members keep a limited amount of messages, and the service cannot be held back. So the link holds back the
- * commands that cause messages: it asks for an echo after each {@link #ECHO_LENGTH} bytes, which comes behind their
- * messages, and waits if too many echoes are missing.
+ * commands that cause messages: it asks for an echo after each {@link #ECHO_LENGTH} bytes, and waits if too many echoes
+ * are missing. An echo arrives after the messages that the commands before it have caused.
  */
 final class ClusterLink implements PushListener
 {

@@ -387,7 +387,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else
         {
-            // A client that connects would wait on after CLOSED.
+            // A client that is still connecting would keep waiting after the event CLOSED.
             session.end(EventCode.ERROR, memberId, null == detail ? "the gateway got no session in time" : detail);
         }
     }

@@ -137,7 +137,7 @@ final class GatewayParts implements AutoCloseable
         {
             listen(CommonContext.IPC_CHANNEL);
         }
-        // To give up the session would lose messages, which can as well wait for the next leader.
+        // Giving up the session would lose messages, which can just as well wait for the next leader.
         cluster.messageTimeout(Duration.ofDays(365));
         // Only a client's own driver encrypts.
         final boolean isShared = null == cluster.aeron() && Strings.isEmpty(cluster.securityDirectoryName()) &&

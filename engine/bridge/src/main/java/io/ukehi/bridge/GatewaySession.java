@@ -198,7 +198,7 @@ final class GatewaySession implements SessionProxy
             .putPayload(new byte[0], 0, 0).limit());
     }
 
-    /** Sends the last event, behind the messages that the client can still get. */
+    /** Sends the last event, after the messages that the client can still get. */
     void end(final EventCode code, final int leaderId, final String detail)
     {
         if (null != problem)

@@ -17,7 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The three ways in which a service sends a message: from a buffer, from vectors, and into a claim. Messages leave in
- * the order of these calls, so they wait behind an open claim. Allocates only for more or longer claims than before.
+ * the order of these calls, so later messages wait for an open claim. It allocates only for more or longer claims than
+ * before.
  * <p>
  * Every call succeeds. A service repeats a call until it does, so back pressure would stop the node's thread.
  */
@@ -25,7 +26,7 @@ final class Outgoing
 {
     private static final int FRAME = DataHeaderFlyweight.HEADER_LENGTH;
 
-    /** A service writes into a claim behind the header of a session's message. */
+    /** A service writes into a claim after the header of a session's message. */
     private static final int PAYLOAD_OFFSET = FRAME + AeronCluster.SESSION_HEADER_LENGTH;
 
     /** Longest claim, and longest message of a service to itself, in bytes. */

@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A recording in the files of a stopped Aeron Archive. Its segments have the frames of the stream, each at its
  * position. An archive with checksums has put a frame's checksum in place of its session id.
  *
- * @param stop -1 if the archive has not stopped it in order.
+ * @param stop the position at which the recording ends; -1 if the archive has not stopped it cleanly.
  */
 record Recording(Path directory, long id, long start, long stop, int segmentLength, int mtu, int sessionId)
 {

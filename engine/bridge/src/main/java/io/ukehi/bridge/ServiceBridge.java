@@ -24,17 +24,17 @@ import org.agrona.DirectBuffer;
  * <pre>{@code
  * UkehiNode.launch(new NodeContext().stateMachine(new ServiceBridge(memberId, MyService::new)));
  * }</pre>
- * The service's clients come through a {@link ClusterGateway}, or use a {@code UkehiClient}. For the latter a command
- * is a message, the service's messages arrive by {@code receive}, and the session begins with the first command. A
- * command of the embedding program is a message without a session.
+ * The service's clients come through a {@link ClusterGateway}, or use a {@code UkehiClient}. With a {@code
+ * UkehiClient}, each command is a message to the service, the service's messages arrive by {@code receive}, and the
+ * session begins with the first command. A command of the embedding program is a message without a session.
  * <p>
  * The node's thread calls the service. Only {@code onTakeSnapshot}, and {@code onStart} with a long snapshot, run on
  * another thread, never at the same time as another call. An exception of the service goes to the error handler, and
  * the next message follows. An {@link Error}, an {@code AgentTerminationException} and a failed start stop the node.
  * <p>
- * Each member runs the service's timers, closes and messages to itself on its own. So these must not depend on the role
- * or a local clock; messages to clients may. Members take snapshots at different entries, so {@code onTakeSnapshot}
- * must neither change the state nor send.
+ * Each member runs the service's timers, its closing of sessions and its messages to itself independently. So these
+ * must not depend on the role or a local clock; messages to clients may. Members take snapshots at different entries,
+ * so {@code onTakeSnapshot} must neither change the state nor send.
  */
 public final class ServiceBridge implements StateMachine
 {
@@ -48,19 +48,22 @@ public final class ServiceBridge implements StateMachine
     /** Null unless a snapshot is being loaded. */
     private SnapshotFeeder feeder;
 
-    /** A bridge with Aeron's default settings. */
+    /** Creates a bridge with Aeron's default settings. */
     public ServiceBridge(final int memberId, final Supplier<? extends ClusteredService> factory)
     {
         this(memberId, factory, new ClusteredServiceContainer.Context());
     }
 
     /**
-     * @param memberId of the node. Aeron counts from 0, so the service sees one less.
-     * @param factory  makes a new service at each call. A running member replaces its service when it gets a snapshot
+     * Creates a bridge with the settings of a service's container.
+     *
+     * @param memberId the id of the node. Aeron counts from 0, so the service sees one less.
+     * @param factory  creates a new service at each call. A running member replaces its service when it gets a snapshot
      *                 from the leader, and calls {@code onTerminate} of the old one.
-     * @param context  of which the service gets a copy. The bridge uses its error handler, termination hook, version
-     *                 and version validator, the term length and MTU of its snapshot channel, and its Aeron client.
-     *                 Without a client it uses the media driver in the context's directory, or starts its own.
+     * @param context  the settings, of which the service gets a copy. The bridge uses their error handler, termination
+     *                 hook, version and version validator, the term buffer length and MTU of their snapshot channel,
+     *                 and their Aeron client. Without a client, the bridge uses the media driver in the context's
+     *                 directory, or starts its own.
      */
     public ServiceBridge(
         final int memberId,
@@ -77,8 +80,8 @@ public final class ServiceBridge implements StateMachine
     }
 
     /**
-     * Sets the unit of the service's times, as its {@code ClusterClock} had it; the same on all members. The default is
-     * milliseconds. A snapshot or an import keeps its own unit.
+     * Sets the unit of the service's times, as its {@code ClusterClock} had it. It must be the same on all members. The
+     * default is milliseconds. A snapshot or an import keeps its own unit.
      */
     public ServiceBridge timeUnit(final TimeUnit unit)
     {
@@ -90,7 +93,10 @@ public final class ServiceBridge implements StateMachine
         return this;
     }
 
-    /** Sets the longest message to a client in bytes, the same on all members: below 4 MiB, by default 1,000 KiB. */
+    /**
+     * Sets the longest message to a client in bytes. It must be the same on all members, at least 256 KiB and below 4
+     * MiB. The default is 1,000 KiB.
+     */
     public ServiceBridge maxMessageLength(final int length)
     {
         if (length < MIN_MESSAGE_LENGTH || length > Pushes.MAX_LENGTH - AeronCluster.SESSION_HEADER_LENGTH)
@@ -101,7 +107,10 @@ public final class ServiceBridge implements StateMachine
         return this;
     }
 
-    /** Never asks the service for a snapshot. The node then keeps its whole log, and replays it at each start. */
+    /**
+     * Makes the bridge never ask the service for a snapshot. The node then keeps its whole log, and replays it at each
+     * start.
+     */
     public ServiceBridge withoutSnapshots()
     {
         hasSnapshots = false;
@@ -111,7 +120,7 @@ public final class ServiceBridge implements StateMachine
     /**
      * Adds the service's messages to clients to the digest. The simulator and the test kit then find a service that is
      * not deterministic, or whose snapshot leaves something out. The service must send the same bytes on all members,
-     * also as a follower. All members of a cluster need this from their first start on, or none.
+     * also as a follower. Either all members of a cluster use this from their first start on, or none does.
      */
     public ServiceBridge compareMessages()
     {
@@ -177,7 +186,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public void onNewTerm(final CommandHeader header)
     {
-        // First, so that no message of the leader alone changes the numbers of these.
+        // The list goes first, so that no message that only the leader sends changes the numbers of its messages.
         sessions.listSessions();
         host.onNewTerm(header);
         sessions.onNewTerm();

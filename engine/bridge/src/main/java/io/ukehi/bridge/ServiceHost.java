@@ -421,7 +421,7 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         }
     }
 
-    /** What is due at once comes in the order of the calls, so nothing waits for ever behind what comes later. */
+    /** Timers that are due at once fire in the order of the calls, so that later ones cannot starve an earlier one. */
     private long nextEarlyDeadlineNs()
     {
         state.earlyDeadlineNs = Math.max(state.earlyDeadlineNs, state.timeNs) + 1;

@@ -20,7 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Turns Ukehi's commands and sessions into those of the service. It speaks the {@link GatewayProtocol}, and moves the
- * sessions of a lost gateway to another one. All of it depends on log entries alone.
+ * sessions of a lost gateway to another one. Its decisions depend only on log entries, so all members make the same
+ * ones.
  */
 final class SessionRouter
 {

@@ -11,8 +11,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.LangUtil;
 
 /**
- * Loads a snapshot into the bridge and a new service. The service starts when the pipe has all of its messages, on the
- * node's thread. If the pipe is full before that, it starts on its own thread, and the node's thread waits for room.
+ * Loads a snapshot into the bridge and a new service. The service starts on the node's thread when the pipe has all of
+ * its messages. If the pipe is full before that, it starts on its own thread, and the node's thread waits for room.
  */
 final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
 {

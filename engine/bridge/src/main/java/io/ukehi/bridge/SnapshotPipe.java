@@ -45,7 +45,7 @@ final class SnapshotPipe implements AutoCloseable
         {
             final long termLength = SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME,
                 given.get(CommonContext.TERM_LENGTH_PARAM_NAME, "1g"));
-            // A frame must fit into the longest message, which is an eighth of a term.
+            // A frame must fit into the longest message, which is an eighth of a term buffer.
             channel.put(CommonContext.MTU_LENGTH_PARAM_NAME, Long.toString(Math.min(MAX_MTU, termLength / 8)));
         }
         final int streamId = host.context().snapshotStreamId();

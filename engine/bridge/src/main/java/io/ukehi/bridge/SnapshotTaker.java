@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 final class SnapshotTaker implements SnapshotTask
 {
     /** How long one cycle waits for the service. A short snapshot then takes the same cycles on each run. */
-    private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long CYCLE_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int FRAGMENT_LIMIT = 4096;
 
@@ -63,7 +63,7 @@ final class SnapshotTaker implements SnapshotTask
             }
         }
         final long startNs = System.nanoTime();
-        while (System.nanoTime() - startNs < PATIENCE_NS && (!records.isFull() || records.flush(writer)))
+        while (System.nanoTime() - startNs < CYCLE_WAIT_NS && (!records.isFull() || records.flush(writer)))
         {
             final boolean hasEnded = thread.hasEnded();
             if (!poll(collector))

@@ -27,10 +27,10 @@ final class ClientMemory
     final BufferPool requestPool;
     final BufferPool replyPool;
     final BufferPool subscriberPool;
-    /** Of all groups; null with an external media driver. */
+    /** The streams to and from the clients of all groups; null with an external media driver. */
     final ClientStreams streams;
 
-    /** That of the budget, or less for want of descriptors. */
+    /** The budget's limit of clients, or less if the process has too few file descriptors. */
     volatile int clientLimit;
     private final NodeBudget budget;
     private final boolean isFirstGroup;
@@ -44,7 +44,9 @@ final class ClientMemory
         REQUESTS, REPLIES, SUBSCRIBERS, KEPT_REPLIES
     }
 
-    /** @param shared driver of all groups in this process; null if the node has its own or an external one. */
+    /**
+     * @param shared the media driver of all groups in this process; null if the node has its own or an external one.
+     */
     ClientMemory(final NodeContext context, final SharedDriver shared, final ErrorHandler errors)
     {
         budget = context.budget();

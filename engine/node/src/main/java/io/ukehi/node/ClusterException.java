@@ -1,6 +1,9 @@
 package io.ukehi.node;
 
-/** A mistake with members, clusters, data directories or clocks. Reported to the error handler, never thrown. */
+/**
+ * Describes a problem with the members, their clusters, their data directories or their clocks. The node passes it to
+ * the error handler, and never throws it.
+ */
 public final class ClusterException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -18,10 +18,10 @@ final class ClusterReporter implements ClusterListener
     private final Consumer<String> report;
 
     /**
-     * @param memberId           own.
+     * @param memberId           the id of this member.
      * @param bootstrapTimeoutNs how long a new member waits for silent ones.
-     * @param identity           of the own cluster, 0 if there is none.
-     * @param report             gets a text for each.
+     * @param identity           supplies the identity of this member's cluster, or 0 if there is none.
+     * @param report             receives the text of each report.
      */
     public ClusterReporter(
         final int memberId, final long bootstrapTimeoutNs, final LongSupplier identity, final Consumer<String> report)
@@ -147,7 +147,7 @@ final class ClusterReporter implements ClusterListener
     {
         report.accept("member " + memberId + " has memory for " + mebibytes(capacity) +
             " of state, and its group may hold " + mebibytes(stateLimit) +
-            ": the member ends when it runs out of memory. Give it as much as the others have " +
+            ": the member stops when it runs out of memory. Give it as much as the others have " +
             "(-XX:MaxDirectMemorySize, or -Xmx where that is not set)");
     }
 

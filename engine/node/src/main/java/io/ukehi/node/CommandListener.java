@@ -3,20 +3,23 @@ package io.ukehi.node;
 import org.agrona.DirectBuffer;
 
 /**
- * Called once for each command of {@link UkehiNode#offer} that has ended, on the duty-cycle thread. It must return
- * quickly and must not block.
+ * Receives the outcomes of the commands that were passed to {@link UkehiNode#offer}. The node calls it once for each
+ * command, on the duty-cycle thread, so it must return quickly and must not block.
  */
 @FunctionalInterface
 public interface CommandListener
 {
     /**
-     * @param correlationId as returned by offer.
-     * @param outcome       how it ended.
-     * @param index         in the log, 0 unless committed.
-     * @param fencingToken  of the command, 0 unless committed.
-     * @param reply         of the state machine; reused, valid during the call.
-     * @param offset        of the reply in bytes.
-     * @param length        of the reply in bytes, 0 unless committed.
+     * Called when a command has ended.
+     *
+     * @param correlationId the id that {@link UkehiNode#offer} returned for the command.
+     * @param outcome       how the command ended.
+     * @param index         the command's index in the log; 0 unless it was committed.
+     * @param fencingToken  the command's fencing token; 0 unless it was committed.
+     * @param reply         the buffer with the state machine's reply. The node reuses it, so it is valid only during
+     *                      the call.
+     * @param offset        the offset of the reply in bytes.
+     * @param length        the length of the reply in bytes; 0 unless the command was committed.
      */
     void onCommand(
         long correlationId,

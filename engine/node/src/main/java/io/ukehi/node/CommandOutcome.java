@@ -3,19 +3,19 @@ package io.ukehi.node;
 /** How a command of the embedding program ended. */
 public enum CommandOutcome
 {
-    /** Committed and applied; the result has the state machine's reply. */
+    /** The command was committed and applied. The result has the state machine's reply. */
     COMMITTED,
 
-    /** Not accepted: this node does not lead. */
+    /** The node did not accept the command, because it is not the leader or was closing. */
     NOT_LEADER,
 
-    /** Not accepted: this node replays its log. */
+    /** The node did not accept the command, because it is still replaying its log. */
     RECOVERING,
 
-    /** Not accepted: the node's disk is full. */
+    /** The node did not accept the command, because its disk is full. */
     STORAGE_FULL,
 
-    /** Accepted, but another leader's entry was committed in its place, so it was not applied. */
+    /** The node accepted the command, but another leader's entry was committed in its place, so it was not applied. */
     SUPERSEDED,
 
     /**

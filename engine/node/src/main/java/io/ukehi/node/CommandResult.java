@@ -4,9 +4,9 @@ package io.ukehi.node;
  * How a command submitted with {@link UkehiNode#submit} ended.
  *
  * @param outcome      how the command ended.
- * @param index        in the log, 0 unless committed.
- * @param fencingToken of the command, 0 unless committed.
- * @param reply        of the state machine, empty unless committed.
+ * @param index        the command's index in the log; 0 unless it was committed.
+ * @param fencingToken the command's fencing token; 0 unless it was committed.
+ * @param reply        the state machine's reply; empty unless the command was committed.
  */
 public record CommandResult(CommandOutcome outcome, long index, long fencingToken, byte[] reply)
 {

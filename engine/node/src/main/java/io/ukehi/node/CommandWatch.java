@@ -10,8 +10,8 @@ import org.agrona.concurrent.NanoClock;
  * Reports a command that keeps the state machine busy for so long that other members assume this one has failed. A
  * leader may lose leadership over it, and nothing else would explain it.
  * <p>
- * Another thread checks from time to time, so it costs the duty cycle nothing, and reports while the command still
- * runs. The values that it reads may be a moment old.
+ * Another thread checks from time to time, so the check costs the duty cycle nothing, and it can report a command that
+ * is still running. The values that it reads may be a moment old.
  */
 final class CommandWatch implements Agent
 {
@@ -57,9 +57,9 @@ final class CommandWatch implements Agent
     private int untoldCount;
 
     /**
-     * @param name        of the member, for messages.
-     * @param runner      the thread in the duty cycle; null if there is none.
-     * @param thresholdNs time that a command may take.
+     * @param name        the name of the member, for messages.
+     * @param runner      supplies the thread that runs the duty cycle, or null if there is none.
+     * @param thresholdNs the time that a command may take.
      */
     public CommandWatch(
         final String name,
@@ -119,7 +119,7 @@ final class CommandWatch implements Agent
         else if (!isTold && nowNs - sinceNs > LASTING_NS)
         {
             isTold = true;
-            report(nowNs, "has taken " + TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs) + " s and continues");
+            report(nowNs, "has taken " + TimeUnit.NANOSECONDS.toSeconds(nowNs - sinceNs) + " s so far");
         }
     }
 

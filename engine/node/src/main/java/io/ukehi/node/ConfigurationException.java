@@ -2,7 +2,7 @@ package io.ukehi.node;
 
 import java.util.List;
 
-/** {@link NodeContext#conclude()} refuses settings. The message has a line for each wrong one. */
+/** Thrown by {@link NodeContext#conclude()} if settings are wrong. The message has a line for each wrong one. */
 public final class ConfigurationException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts late duty cycles, and measures how long a leader takes to commit commands. It uses the time that each cycle
- * reads anyway. Duty-cycle thread; others read {@link #commitTimes()}.
+ * reads anyway. Only the duty-cycle thread updates it; other threads may read {@link #commitTimes()}.
  */
 final class CycleTimes
 {
@@ -25,13 +25,13 @@ final class CycleTimes
     private long dueNs;
     private long lateCount;
 
-    /** The first cycle will begin. */
+    /** Called just before the first cycle. */
     public void start(final long nowNs)
     {
         dueNs = nowNs;
     }
 
-    /** A cycle begins. The other values are those after the cycle before. */
+    /** Called when a cycle begins. The role and the indexes are those that the previous cycle has left. */
     public void onCycle(final long nowNs, final boolean isLeader, final long newLastIndex, final long commitIndex)
     {
         if (nowNs - dueNs > LATE_NS)
@@ -65,7 +65,7 @@ final class CycleTimes
     {
         if (tail - head == MAX_BATCHES)
         {
-            // Joined with the batch before.
+            // The table is full, so these entries join the previous batch.
             batchIndexes[tail - 1 & MAX_BATCHES - 1] = index;
         }
         else

@@ -4,8 +4,9 @@ import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.RecoveryReport;
 
 /**
- * This node may have lost entries that it had acknowledged. Reported once at the start, never thrown: the node follows
- * a leader, and votes again once the leader has sent the missing entries.
+ * Says that this node may have lost entries that it had acknowledged. The node passes it to the error handler once at
+ * its start, and never throws it. The node still follows a leader, and votes again once the leader has sent the missing
+ * entries.
  */
 public final class DoubtException extends RuntimeException
 {
@@ -23,7 +24,7 @@ public final class DoubtException extends RuntimeException
             .append(" may have lost entries that it had acknowledged, ")
             .append(isUnbounded ? "an unknown number" : "up to entry " + recovery.doubtfulTo())
             .append(DoubtFile.Reason.UNFORCED_TAIL == recovery.doubtReason() ?
-                ": the machine stopped before they were forced to the disk. " : ": its log was damaged. ");
+                ": the machine stopped before they were synced to the disk. " : ": its log was damaged. ");
         if (null != recovery.fault())
         {
             text.append(recovery.fault()).append(". ");

@@ -3,12 +3,12 @@ package io.ukehi.node;
 /** Which Aeron media driver a node uses. */
 public enum DriverMode
 {
-    /** The node launches one, with a thread of its own. */
+    /** The node launches its own media driver, which runs on a separate thread. */
     EMBEDDED,
 
-    /** The node launches one and runs it within its duty cycle: the whole node is one thread. */
+    /** The node launches its own media driver and runs it within the duty cycle, so that both share one thread. */
     INVOKER,
 
-    /** Another process runs one; a setting names its directory. */
+    /** Another process runs the media driver. {@link NodeContext#aeronDirectoryName(String)} names its directory. */
     EXTERNAL
 }

@@ -4,7 +4,7 @@ import io.aeron.driver.MediaDriver;
 
 /**
  * Makes a media driver read silent sockets less often. Each node does this with its own driver. An application can do
- * it with the driver of its client, above all if it invokes that driver itself. One instance for each driver:
+ * it with the driver of its client, above all if it invokes that driver itself. Use one instance for each driver:
  * <pre>{@code
  * DriverSockets sockets = new DriverSockets();
  * MediaDriver driver = MediaDriver.launch(sockets.applyTo(
@@ -17,7 +17,8 @@ public final class DriverSockets
     final io.ukehi.internal.aeron.DriverSockets sockets = new io.ukehi.internal.aeron.DriverSockets();
 
     /**
-     * Sets up a driver's context before the driver is launched. Endpoints from Aeron's own system properties stay.
+     * Sets up a driver's context before the driver is launched. If Aeron's own system properties supply the channel
+     * endpoints, this method leaves those in place.
      *
      * @return the same context.
      */

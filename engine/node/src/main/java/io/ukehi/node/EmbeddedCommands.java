@@ -33,8 +33,8 @@ final class EmbeddedCommands
         boolean propose(long correlationId, DirectBuffer payload, int offset, int length);
     }
 
-    /** How long futures wait after the end of leadership for a leader that decides about their commands. */
-    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    /** How long futures wait for their outcome after this node has lost its leadership. */
+    static final long OUTCOME_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int COMMAND_TYPE = 1;
     private static final int SESSION_ID_OFFSET = CommandEntryDecoder.sessionIdEncodingOffset();
@@ -51,15 +51,16 @@ final class EmbeddedCommands
     private final ErrorHandler errors;
     private Proposer proposer;
     private boolean wasLeading;
-    /** Commands below this id were taken before leadership ended at that time; 0 if none of them waits. */
+    /** Commands below this id were accepted before leadership ended at {@link #orphanedNs}; 0 if none of them waits. */
     private long orphanedBelow;
     private long orphanedNs;
     private volatile boolean isClosed;
 
     /**
-     * @param sessionId        of the embedding program in entries; different at every start.
-     * @param ringLength       in bytes; rounded up to a power of two with room for the longest command.
-     * @param maxCommandLength in bytes.
+     * @param sessionId        the session id that the embedding program has in log entries; different at every start.
+     * @param ringLength       the length of the ring in bytes; rounded up to a power of two with room for the longest
+     *                         command.
+     * @param maxCommandLength the longest command in bytes.
      * @param listener         called for commands without a future.
      * @param errors           receives exceptions of the listener, which must not stop the node.
      */
@@ -187,8 +188,8 @@ final class EmbeddedCommands
     }
 
     /**
-     * Duty-cycle thread: ends the futures of a leadership as unknown if it has been over for {@link #PATIENCE_NS}. They
-     * stay in the map, so that a later outcome does not go to the listener.
+     * Duty-cycle thread: completes the futures of a leadership as unknown if that leadership has been over for
+     * {@link #OUTCOME_TIMEOUT_NS}. They stay in the map, so that a later outcome does not go to the listener.
      */
     void doTimeouts(final boolean isLeading, final long nowNs)
     {
@@ -198,7 +199,7 @@ final class EmbeddedCommands
             orphanedBelow = isLeading ? 0 : nextCorrelationId.get();
             orphanedNs = nowNs;
         }
-        if (0 != orphanedBelow && nowNs - orphanedNs >= PATIENCE_NS)
+        if (0 != orphanedBelow && nowNs - orphanedNs >= OUTCOME_TIMEOUT_NS)
         {
             for (final Map.Entry<Long, CompletableFuture<CommandResult>> open : futures.entrySet())
             {

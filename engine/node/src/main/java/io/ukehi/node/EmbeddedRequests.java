@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class EmbeddedRequests
 {
-    /** Bytes of queries that may wait for the duty cycle, with what each one takes besides. */
+    /** Most bytes of queries that may wait for the duty cycle, including the overhead of each. */
     private static final int QUEUE_LENGTH = ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT;
     private static final int OVERHEAD_LENGTH = 24;
     private static final byte[] NO_BYTES = {};
@@ -37,7 +37,7 @@ final class EmbeddedRequests
     private final long sessionId;
     private volatile boolean isClosed;
 
-    /** @param sessionId of the embedding program at the replica. */
+    /** @param sessionId the session id that the embedding program has at the replica. */
     EmbeddedRequests(final long sessionId)
     {
         this.sessionId = sessionId;

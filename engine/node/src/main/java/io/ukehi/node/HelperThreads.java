@@ -11,7 +11,7 @@ import org.agrona.concurrent.CompositeAgent;
 
 /**
  * The two threads that do a node's slow work: the log's flusher, and the writer of snapshots. The latter also reports a
- * command that holds up the duty cycle. Both sleep longer while the node rests.
+ * command that holds up the duty cycle. Both sleep longer while the node is idle.
  */
 final class HelperThreads implements AutoCloseable
 {
@@ -26,8 +26,8 @@ final class HelperThreads implements AutoCloseable
     private AgentRunner snapshotRunner;
 
     /**
-     * @param parts   with an open log.
-     * @param sleeper on which the duty cycle sleeps.
+     * @param parts   the node's parts, whose log must be open.
+     * @param sleeper the object on which the duty cycle sleeps.
      */
     HelperThreads(final NodeParts parts, final Sleeper sleeper)
     {

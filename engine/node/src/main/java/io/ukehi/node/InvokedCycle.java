@@ -25,7 +25,7 @@ final class InvokedCycle
     }
 
     /** How long close() waits for the thread that invokes the node. */
-    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
+    static final long INVOKER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cycle agent;
     private final NanoClock clock;
@@ -43,7 +43,7 @@ final class InvokedCycle
         this.clock = clock;
     }
 
-    /** By the thread that launches the node. */
+    /** Called by the thread that launches the node. */
     public void start()
     {
         agent.onStart();
@@ -160,7 +160,7 @@ final class InvokedCycle
         final Thread self = Thread.currentThread();
         final Thread last = invoker;
         if (!isEnded && null == inside.get() && (null == last || self == last || !last.isAlive() ||
-            clock.nanoTime() - invokedNs > PATIENCE_NS) && inside.compareAndSet(null, self))
+            clock.nanoTime() - invokedNs > INVOKER_TIMEOUT_NS) && inside.compareAndSet(null, self))
         {
             try
             {

@@ -3,29 +3,34 @@ package io.ukehi.node;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * A media driver that an application invokes in its own duty cycle: see {@link DriverSockets}. Owned by the thread of
- * that cycle.
+ * A media driver that an application invokes in its own duty cycle: see {@link DriverSockets}. Only the thread of that
+ * cycle may use it.
  */
 public final class InvokedDriver
 {
     private final io.ukehi.internal.aeron.DriverSockets driver;
 
     /**
-     * @param invoker of a driver launched with threading mode {@code INVOKER}.
-     * @param sockets that were applied to its context.
+     * Wraps the invoker of a media driver.
+     *
+     * @param invoker the invoker of a driver that was launched with the threading mode {@code INVOKER}.
+     * @param sockets the instance that was applied to this driver's context.
      */
     public InvokedDriver(final AgentInvoker invoker, final DriverSockets sockets)
     {
         driver = sockets.sockets.invokedBy(invoker);
     }
 
-    /** Receives, and sends until nothing is left. Returns the work done, 0 if there was none. */
+    /** Lets the driver receive, and then send until nothing is left. Returns the work done, 0 if there was none. */
     public int invoke()
     {
         return driver.invoke();
     }
 
-    /** Sends without receiving, at the end of a duty cycle. Returns the work done, 0 if there was none. */
+    /**
+     * Lets the driver send without receiving. Call it at the end of a duty cycle. Returns the work done, 0 if there was
+     * none.
+     */
     public int flush()
     {
         return driver.flush();

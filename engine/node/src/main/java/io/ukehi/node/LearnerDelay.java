@@ -1,11 +1,13 @@
 package io.ukehi.node;
 
 /**
- * How far the slowest learner is behind its leader, in time. A site that takes over loses the commands of that time.
+ * Measures how far the slowest learner lags behind its leader, in time. If the learners' site takes over, it loses the
+ * commands of that time.
  * <p>
- * The leader marks the end of its log, and marks it again when all learners have reached the mark. So the delay is
- * at most twice too long while the learners keep their distance. It counts from the leader's election at most, because
- * a new leader knows nothing of a silent learner's log. Times are monotonic, in nanoseconds. Duty-cycle thread.
+ * The leader marks the end of its log, and marks it again when all learners have reached the mark. So the measured
+ * delay is at most twice the real one while the learners' lag is steady. The delay never reaches back before the
+ * leader's election, because a new leader knows nothing of a silent learner's log. Times are monotonic, in nanoseconds.
+ * Only the duty-cycle thread uses this class.
  */
 final class LearnerDelay
 {
@@ -15,7 +17,7 @@ final class LearnerDelay
     private long reachedNs;
 
     /**
-     * @param learnedIndex up to which all learners have the log.
+     * @param learnedIndex the index up to which all learners have the log.
      * @return the delay; 0 if they have the whole log.
      */
     long update(final long learnedIndex, final long lastIndex, final long nowNs)

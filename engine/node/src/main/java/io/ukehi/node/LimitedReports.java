@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Reports a kind of error that others can cause at any rate. All are counted. The error handler gets the first ten at
- * once, and then one in ten seconds, so that a flood neither fills the log nor delays the duty cycle. One thread.
+ * Reports a kind of error that others can cause at any rate. It counts every error. The error handler gets the first
+ * ten at once, and then one in ten seconds, so that a flood neither fills the log nor delays the duty cycle. Only one
+ * thread may use an instance.
  */
 final class LimitedReports
 {

@@ -7,18 +7,18 @@ import java.util.stream.Collectors;
 /**
  * A member of the cluster and its addresses.
  *
- * @param id         of the member, 1 or greater.
- * @param host       name or address.
- * @param peerPort   UDP port for the other members.
- * @param clientPort UDP port for clients.
+ * @param id         the member's id, 1 or greater.
+ * @param host       the member's host name or IP address.
+ * @param peerPort   the UDP port for the other members.
+ * @param clientPort the UDP port for clients.
  */
 public record MemberAddress(int id, String host, int peerPort, int clientPort)
 {
     /**
-     * Reads {@code 1=host:peerPort:clientPort,2=...}.
+     * Parses a list of members in the form {@code 1=host:peerPort:clientPort,2=...}.
      *
-     * @param list     of members.
-     * @param problems gets a sentence for everything that is wrong.
+     * @param list     the text to parse.
+     * @param problems receives a sentence for each mistake in the text.
      * @return the valid members.
      */
     public static List<MemberAddress> parse(final String list, final List<String> problems)
@@ -37,7 +37,7 @@ public record MemberAddress(int id, String host, int peerPort, int clientPort)
         return new NodeAddress(id, host, peerPort, clientPort);
     }
 
-    /** The text for a configuration, without the id: {@code host:peerPort:clientPort}. */
+    /** The member's address as a list of members has it, without the id: {@code host:peerPort:clientPort}. */
     public String endpoint()
     {
         return address().endpoint();

@@ -13,50 +13,50 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Carries out an operator's changes of the members: turns a request into a configuration, passes it to the consensus
- * rules ({@link Raft#reconfigure}), and answers when it is committed or has failed. One change runs at a time. A
- * repeated request for it gets the same answer, and one for a completed change gets {@link AdminCode#DONE}. So an
- * operator may repeat a request, also to the next leader.
+ * Carries out an operator's changes of the members: turns a request into a configuration, passes it to Raft
+ * ({@link Raft#reconfigure}), and answers when it is committed or has failed. One change runs at a time. A repeated
+ * request for it gets the same answer, and one for a completed change gets {@link AdminCode#DONE}. So an operator may
+ * repeat a request, also to the next leader.
  * <p>
  * <b>A change that would lose the quorum is refused.</b> A majority of the new voters must have answered within an
  * election timeout, or be new members, which catch up before they vote.
  * <p>
- * Duty-cycle thread; rare, so it allocates.
+ * Only the duty-cycle thread uses this class. Changes are rare, so it may allocate.
  */
 final class MemberChanges
 {
     private static final int NOBODY = 0;
 
     /**
-     * Greatest number of callers that wait for one change. If there are more, the oldest get the answer that the end is
-     * unknown.
+     * Greatest number of callers that wait for one change. If there are more, the oldest get the answer
+     * {@link AdminCode#IN_PROGRESS}.
      */
     private static final int MAX_ANSWERS = 16;
 
     private final int nodeId;
     private final Replica replica;
     private final Raft raft;
-    private final long patienceNs;
+    private final long timeoutNs;
     private final List<NodeAdmin.Answer> answers = new ArrayList<>();
-    /** Requested, but not begun: earlier entries are not committed yet. */
+    /** The change that was requested but has not begun, because earlier entries are not committed yet. */
     private Configuration waiting;
     private long waitingUntilNs;
-    /** Begun. */
+    /** The change that has begun. */
     private Configuration inFlight;
     /** The members at the time of the request. Repeated requests are compared with them. */
     private Configuration before;
 
     /**
-     * @param nodeId     own member id.
-     * @param replica    of this node.
-     * @param patienceNs how long a change may wait for an earlier one.
+     * @param nodeId    the id of this member.
+     * @param replica   the replica of this node.
+     * @param timeoutNs how long a change may wait for an earlier one.
      */
-    MemberChanges(final int nodeId, final Replica replica, final long patienceNs)
+    MemberChanges(final int nodeId, final Replica replica, final long timeoutNs)
     {
         this.nodeId = nodeId;
         this.replica = replica;
         this.raft = replica.raft();
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /**
@@ -127,7 +127,7 @@ final class MemberChanges
             }
             before = raft.configuration();
             waiting = target;
-            waitingUntilNs = nowNs + patienceNs;
+            waitingUntilNs = nowNs + timeoutNs;
         }
         if (answers.size() == MAX_ANSWERS)
         {
@@ -190,7 +190,7 @@ final class MemberChanges
         final List<NodeAddress> parsed = NodeAddress.parse(member, problems);
         if (parsed.size() != 1 || !problems.isEmpty())
         {
-            throw new IllegalArgumentException(problems.isEmpty() ? "one member at a time" : problems.get(0));
+            throw new IllegalArgumentException(problems.isEmpty() ? "name exactly one member" : problems.get(0));
         }
         final NodeAddress address = parsed.get(0);
         for (final int id : current.members())
@@ -261,7 +261,7 @@ final class MemberChanges
         {
             end(AdminCode.IN_PROGRESS, Refusal.STORAGE_FULL.is(result) ? "the leader's disk is full" :
                 0 == raft.commitIndex() ? "the cluster waits for all its members to begin: try again" :
-                "the leader is not done with what came before: try again");
+                "the leader has not committed an earlier change yet: try again");
             return 1;
         }
         return 0;

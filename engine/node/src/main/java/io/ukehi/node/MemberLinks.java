@@ -65,7 +65,7 @@ final class MemberLinks
             Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)));
     }
 
-    /** The cluster knows this member by another log. */
+    /** Reports that the cluster knows this member by another log id. */
     void onReplaced(final int nodeId)
     {
         errors.onError(new IllegalStateException("the log of member " + nodeId + " is not the one that the cluster " +
@@ -120,7 +120,7 @@ final class MemberLinks
             final Configuration corrected = overrides.correct(current, index);
             if (!corrected.equals(current))
             {
-                // The leader refuses this while an earlier change is under way. A later cycle tries again.
+                // The leader refuses this while an earlier change is in progress. A later cycle tries again.
                 raft.reconfigure(corrected);
             }
         }

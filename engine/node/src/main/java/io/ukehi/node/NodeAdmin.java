@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Handles operators' requests from clients and from the embedding program. Duty-cycle thread; they are rare, so it
- * allocates.
+ * Handles operators' requests from clients and from the embedding program. Only the duty-cycle thread uses it. Such
+ * requests are rare, so it may allocate.
  */
 final class NodeAdmin
 {
@@ -46,12 +46,12 @@ final class NodeAdmin
     private boolean isReplacedTold;
     private String lastRequest;
 
-    /** @param patienceNs how long a change of the members may wait for an earlier one. */
+    /** @param timeoutNs how long a change of the members may wait for an earlier one. */
     public NodeAdmin(
         final int nodeId,
         final Replica replica,
         final MemberLinks links,
-        final long patienceNs,
+        final long timeoutNs,
         final EventHistory events,
         final NanoClock clock)
     {
@@ -59,7 +59,7 @@ final class NodeAdmin
         this.replica = replica;
         this.raft = replica.raft();
         this.links = links;
-        this.changes = new MemberChanges(nodeId, replica, patienceNs);
+        this.changes = new MemberChanges(nodeId, replica, timeoutNs);
         this.events = events;
         this.clock = clock;
     }
@@ -114,7 +114,7 @@ final class NodeAdmin
         return isBegun ? AdminCode.STARTED : AdminCode.NO_SUCH_MEMBER;
     }
 
-    /** Work done. */
+    /** Returns the work done. */
     public int doWork(final long nowNs)
     {
         final long lastIndex = replica.log().lastIndex();

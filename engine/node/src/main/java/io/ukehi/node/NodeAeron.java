@@ -26,8 +26,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * A node's links to peers and clients. When the {@link NodeDriver} has lost its Aeron client, the closed links stay in
- * place and refuse messages. With the next one, {@link #peers()} and {@link #frontend()} are new objects without any
- * state.
+ * place and refuse messages. With the next Aeron client, {@link #peers()} and {@link #frontend()} are new objects
+ * without any state.
  * <p>
  * Opened by the thread that launches the node, and owned by the duty cycle from then on.
  */
@@ -183,7 +183,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         return peers.hasRoom(toId, lane);
     }
 
-    /** The link tries again by itself. An error of the node's own port matters at the start. */
+    /** The link tries again by itself. Only an error of the node's own port during the start makes the launch fail. */
     @Override
     public void onChannelError(final int memberId, final int streamId, final Exception error)
     {
@@ -207,7 +207,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
     public void onMessageTooLong(final int memberId, final int streamId, final int length, final int maxLength)
     {
         errors.onError(new IllegalStateException("a message of " + length + " bytes to member " + memberId +
-            " is longer than the " + maxLength + " that go through"));
+            " is longer than the " + maxLength + " bytes that the stream can carry"));
     }
 
     /** Tells the clients, and closes the links to them and to the peers. */

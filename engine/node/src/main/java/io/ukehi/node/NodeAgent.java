@@ -42,8 +42,11 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final long MIN_SLEEP_NS = 1_000_000L;
     private static final long WAKE_SLACK_NS = 10_000_000L;
 
-    /** Longer than the default wait for witnesses. */
-    private static final long FIRST_LEADER_PATIENCE_NS = TimeUnit.SECONDS.toNanos(15);
+    /**
+     * Longer than the default of {@code ukehi.witness.timeout}, for which a starting member may wait for the other
+     * voters.
+     */
+    private static final long FIRST_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final String name;
     private final NodeDriver driver;
@@ -90,7 +93,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
 
     /**
      * @param isTakingTurns whether other nodes run on this thread between two cycles.
-     * @param onBusy        called when the node has rested and has something to do again.
+     * @param onBusy        called when the node was idle and has something to do again.
      */
     NodeAgent(
         final NodeParts parts,
@@ -160,7 +163,10 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         }
     }
 
-    /** The time of day. It shows a step of the system's clock at once, because a suspension shows in no other way. */
+    /**
+     * The time of day. It follows a step of the system's clock at once, because nothing else reveals that the machine
+     * was suspended.
+     */
     private long epochNs()
     {
         final long epochNs = epochClock.nanoTime();
@@ -186,7 +192,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         if (isSleeping)
         {
             isSleeping = false;
-            // If it is much later, the process was paused.
+            // If the cycle begins much later than planned, the process was paused and not asleep.
             if (nowNs - wakeNs < WAKE_SLACK_NS)
             {
                 raft.listening().onSlept(nowNs);
@@ -403,10 +409,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         return null != outcome;
     }
 
-    /** A program may submit right after the launch. A caller of {@code offer} wants its answer at once. */
+    /**
+     * A program may call {@code submit} right after the launch, so such a command waits for the first leader. A caller
+     * of {@code offer} wants its answer at once.
+     */
     private boolean awaitsFirstLeader(final long correlationId)
     {
-        return !events.hasKnownLeader && clock.nanoTime() - startNs < FIRST_LEADER_PATIENCE_NS &&
+        return !events.hasKnownLeader && clock.nanoTime() - startNs < FIRST_LEADER_TIMEOUT_NS &&
             commands.hasFuture(correlationId);
     }
 
@@ -419,7 +428,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         }
     }
 
-    /** The error that stopped the agent; null while it runs, and after an orderly end. Any thread. */
+    /** The error that stopped the agent; null while it runs, and after a clean shutdown. Any thread. */
     Throwable failure()
     {
         return failure;

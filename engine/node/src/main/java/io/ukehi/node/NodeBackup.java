@@ -13,13 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves the newest snapshot as a backup. A thread of the HTTP endpoint reads the files. The duty cycle only keeps
- * them, and takes a snapshot if the newest one is too old.
+ * Serves the newest snapshot as a backup. A thread of the HTTP endpoint reads the files. The duty cycle only protects
+ * them from deletion, and takes a snapshot if the newest one is too old.
  */
 record NodeBackup(NodeContext context, NodeParts parts)
 {
-    /** Less than the endpoint gives a request. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+    /** Shorter than the time that the HTTP endpoint allows for a request. */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long POLL_MS = 100;
 
     /** What the duty cycle finds. */
@@ -30,7 +30,7 @@ record NodeBackup(NodeContext context, NodeParts parts)
     /** As {@link ServedMember#backUp}. */
     ServedMember.Backup open(final long index) throws InterruptedException
     {
-        final long deadlineNs = System.nanoTime() + PATIENCE_NS;
+        final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
         Found found = find(index);
         while (null != found && null == found.snapshot && found.isOffered && System.nanoTime() - deadlineNs < 0)
         {
@@ -89,7 +89,7 @@ record NodeBackup(NodeContext context, NodeParts parts)
         parts.wake();
         try
         {
-            return answer.completeOnTimeout(null, PATIENCE_NS, TimeUnit.NANOSECONDS).get();
+            return answer.completeOnTimeout(null, TIMEOUT_NS, TimeUnit.NANOSECONDS).get();
         }
         catch (final ExecutionException ex)
         {

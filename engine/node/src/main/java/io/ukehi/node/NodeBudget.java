@@ -22,7 +22,7 @@ import org.agrona.ErrorHandler;
 /**
  * Decides at the start how much memory a node may take for what, from its settings and from what the machine or
  * container gives. The parts that serve clients stay within these shares, so a node that has started does not run out.
- * Lengths are in bytes. Those of the heap and the direct memory are for one group, the others for the whole process.
+ * Lengths are in bytes. The lengths of heap and direct memory apply to one group, and the others to the whole process.
  */
 final class NodeBudget
 {
@@ -59,10 +59,12 @@ final class NodeBudget
     /** Bytes before and after a long command or message in the record that a subscriber gets. */
     private static final int RECORD_OVERHEAD = 256;
 
-    /** The driver stands still for a moment while it frees a stream, and this long one takes some milliseconds. */
+    /**
+     * The longest term buffer. The driver pauses while it frees a stream, which takes some milliseconds at this length.
+     */
     private static final int MAX_TERM_LENGTH = 64 * 1024 * 1024;
 
-    /** Clients may have so much of a large machine's shared memory, however few the settings allow. */
+    /** On a large machine, clients may use this much shared memory, however few clients the settings allow. */
     private static final long AMPLE_STREAMS_LENGTH = 1024 * MIB;
 
     /**
@@ -87,7 +89,10 @@ final class NodeBudget
     final long requestPoolLength;
     final long replyPoolLength;
     final long subscriberPoolLength;
-    /** Of the streams to and from clients; 0 with an external media driver, whose memory is not this node's. */
+    /**
+     * Shared memory for the streams to and from clients; 0 with an external media driver, whose memory is not this
+     * node's.
+     */
     final long streamsLength;
 
     private final NodeContext context;
@@ -119,7 +124,7 @@ final class NodeBudget
         subscriberPoolLength = poolLength(rest, RECORD_OVERHEAD + longestMessage());
     }
 
-    /** Two long messages at least, so that one slow client does not hold up all others. */
+    /** A pool holds at least two long messages, so that one slow client does not hold up all others. */
     private static long poolLength(final long heap, final int longestMessage)
     {
         return Math.max(heap / 40, 2L * BufferPool.capacityFor(longestMessage));
@@ -264,13 +269,14 @@ final class NodeBudget
         if (totalLength() > machine.memory)
         {
             warnings.add("may take " + mib(totalLength()) + " MiB of memory, and its machine or container has " +
-                mib(machine.memory) + " MiB, so the kernel may end it under load. Give it more memory, or lower " +
+                mib(machine.memory) + " MiB, so the kernel may kill it under load. Give it more memory, or lower " +
                 (isLimited ? limit + ", " : "") + "-Xmx and -XX:MaxDirectMemorySize (in UKEHI_JAVA_OPTS)");
         }
         if (isLimited && sharedLength() > machine.sharedFree)
         {
             warnings.add("may take " + mib(sharedLength()) + " MiB of shared memory, and " + mib(machine.sharedFree) +
-                " MiB are free, so its clients may end it. Give it more shared memory (--shm-size), or lower " + limit);
+                " MiB are free, so it may crash when its clients fill them. Give it more shared memory " +
+                "(--shm-size), or lower " + limit);
         }
         if (context.groups() * heapLength() > machine.heap)
         {

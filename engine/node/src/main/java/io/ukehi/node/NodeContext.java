@@ -57,39 +57,40 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Settings of a node. Fluent; {@link UkehiNode#launch} calls {@link #conclude()}, which checks them as a whole and
- * reports all errors at once.
+ * The settings of a node, with fluent setters. {@link UkehiNode#launch} calls {@link #conclude()}, which checks the
+ * settings as a whole and reports all errors at once.
  * <p>
- * Each setting has a setter, which says what it means, a getter, and a constant with the name of its property. A
- * setting that the program does not set comes from the system property, then from the environment variable with the
- * same name in capitals with underscores ({@code UKEHI_MEMBER_ID}), then from the file given to {@link #load(Path)},
- * then from the default. Times are in nanoseconds here and have a unit in properties ({@code 150ms}); sizes are in
- * bytes here and may have a unit there ({@code 64m}).
+ * Each setting has a setter, a getter, and a constant with the name of its property. The setter's documentation says
+ * what the setting means. If the program does not set a value, the node takes it from the system property, then from
+ * the environment variable with the same name in capitals with underscores ({@code UKEHI_MEMBER_ID}), then from the
+ * file given to {@link #load(Path)}, and otherwise uses the default. Times are in nanoseconds here and have a unit in
+ * properties ({@code 150ms}); sizes are in bytes here and may have a unit there ({@code 64m}).
  * <p>
- * A first program needs only {@link #alone()} and {@link #stateMachine(StateMachine)}. A cluster needs
- * {@link #memberId(int)}, {@link #members(String)} and {@link #dataDirectory(Path)} instead of the first. A context
- * belongs to one node.
+ * A first program needs only {@link #alone()} and {@link #stateMachine(StateMachine)}. A member of a cluster needs
+ * {@link #memberId(int)}, {@link #members(String)} and {@link #dataDirectory(Path)} instead of {@code alone()}. A
+ * context can launch only one node.
  */
 public final class NodeContext
 {
     /** What a duty cycle does when it has no work. */
     public enum Idle
     {
-        /** Polls again at once. It has the shortest latency, and needs its own core. */
+        /** The duty cycle polls again at once. This gives the lowest latency, and needs a core of its own. */
         BUSY_SPIN,
 
-        /** Lets other threads run first. */
+        /** The duty cycle yields to other threads. */
         YIELD,
 
-        /** Spins, then yields, then sleeps for up to a tenth of a millisecond. */
+        /** The duty cycle spins, then yields, then sleeps for up to a tenth of a millisecond. */
         BACKOFF,
 
-        /** Sleeps a millisecond. */
+        /** The duty cycle sleeps for a millisecond. */
         SLEEP,
 
         /**
-         * Sleeps until there is work: a datagram, a command of the embedding program, or a deadline. For a node that
-         * runs its media driver itself ({@link DriverMode#INVOKER}); with another driver it does what BACKOFF does.
+         * The duty cycle sleeps until there is work: a datagram, a command of the embedding program, or a deadline.
+         * This needs a node that runs its media driver itself ({@link DriverMode#INVOKER}); with another driver mode it
+         * behaves like {@link #BACKOFF}.
          */
         WAIT;
 
@@ -139,8 +140,9 @@ public final class NodeContext
     static final Setting<String> MEMBERS = ALL.text(MEMBERS_PROP_NAME, "");
 
     /**
-     * The 1 to 7 members with which the cluster begins: {@code ID=HOST:PEERPORT:CLIENTPORT}, separated by commas. Both
-     * ports are UDP. Afterwards the log says who the members are.
+     * The 1 to 7 members with which the cluster begins, separated by commas. Each is
+     * {@code ID=HOST:PEERPORT:CLIENTPORT}; both ports are UDP. Once the cluster has begun, the log says who the members
+     * are.
      */
     public NodeContext members(final String value)
     {
@@ -164,7 +166,10 @@ public final class NodeContext
     public static final String LISTEN_HOST_PROP_NAME = "ukehi.listen.host";
     static final Setting<String> LISTEN_HOST = ALL.text(LISTEN_HOST_PROP_NAME, null);
 
-    /** Where this member opens its ports, if not at its host in {@code ukehi.members}; {@code 0.0.0.0} for all. */
+    /**
+     * The address at which this member opens its ports, if that is not its host in {@code ukehi.members}.
+     * {@code 0.0.0.0} stands for all addresses of the machine.
+     */
     public NodeContext listenHost(final String value)
     {
         return set(LISTEN_HOST, value);
@@ -179,8 +184,8 @@ public final class NodeContext
     static final Setting<Boolean> JOINING = ALL.flag(JOINING_PROP_NAME, false);
 
     /**
-     * This member waits until a leader adds it; {@code ukehi.members} has its own entry alone. Ignored once its log has
-     * entries.
+     * If true, this member waits until a leader adds it. {@code ukehi.members} then lists only this member. The node
+     * ignores the setting once its log has entries.
      */
     public NodeContext joining(final boolean value)
     {
@@ -209,7 +214,10 @@ public final class NodeContext
     public static final String WITNESS_TIMEOUT_PROP_NAME = "ukehi.witness.timeout";
     static final Setting<Long> WITNESS_TIMEOUT = ALL.time(WITNESS_TIMEOUT_PROP_NAME, 10 * SECOND, 0, HOUR);
 
-    /** How long a member that starts waits for silent voters, which may know that its directory is an old image. */
+    /**
+     * How long a starting member waits for the other voters if they are silent. They may know that its data directory
+     * is an old copy.
+     */
     public NodeContext witnessTimeoutNs(final long value)
     {
         return set(WITNESS_TIMEOUT, value);
@@ -223,7 +231,10 @@ public final class NodeContext
     public static final String WITNESS_REQUIRED_PROP_NAME = "ukehi.witness.required";
     static final Setting<Boolean> WITNESS_REQUIRED = ALL.flag(WITNESS_REQUIRED_PROP_NAME, false);
 
-    /** After each start the member waits without a limit for all other voters, or for a leader that does without it. */
+    /**
+     * If true, a starting member waits without a time limit until all other voters have answered, or until it hears a
+     * leader that has a majority without it.
+     */
     public NodeContext witnessRequired(final boolean value)
     {
         return set(WITNESS_REQUIRED, value);
@@ -237,7 +248,7 @@ public final class NodeContext
     public static final String CLUSTER_ID_PROP_NAME = "ukehi.cluster.id";
     static final Setting<Long> CLUSTER_ID = ALL.number(CLUSTER_ID_PROP_NAME, 1, Long.MIN_VALUE, Long.MAX_VALUE);
 
-    /** Separates clusters on one network. */
+    /** The id of the cluster, which keeps clusters on one network apart. */
     public NodeContext clusterId(final long value)
     {
         return set(CLUSTER_ID, value);
@@ -253,8 +264,8 @@ public final class NodeContext
         CLUSTER_INCARNATION_PROP_NAME, 0, Long.MIN_VALUE, Long.MAX_VALUE);
 
     /**
-     * For a new member of a cluster that continued with one member: the number that {@code ukehi recover-quorum}
-     * printed. Ignored once its log has entries.
+     * For a member that joins after {@code ukehi recover-quorum}: the incarnation that this command printed. The node
+     * ignores the setting once its log has entries.
      */
     public NodeContext clusterIncarnation(final long value)
     {
@@ -269,7 +280,7 @@ public final class NodeContext
     public static final String GROUP_ID_PROP_NAME = "ukehi.group.id";
     static final Setting<Long> GROUP_ID = ALL.number(GROUP_ID_PROP_NAME, 0, 0, Integer.MAX_VALUE);
 
-    /** Raft group within the cluster. */
+    /** The id of this node's Raft group within the cluster. */
     public NodeContext groupId(final int value)
     {
         return set(GROUP_ID, value);
@@ -283,7 +294,10 @@ public final class NodeContext
     public static final String GROUPS_PROP_NAME = "ukehi.groups";
     static final Setting<Long> GROUPS = ALL.number(GROUPS_PROP_NAME, 1, 1, MAX_GROUPS);
 
-    /** Groups in each member, for {@code UkehiGroups}. Fixed when the data directory is first used. */
+    /**
+     * The number of groups that each member runs; {@link UkehiGroups} launches them. It is fixed when the data
+     * directory is first used.
+     */
     public NodeContext groups(final int value)
     {
         return set(GROUPS, value);
@@ -294,7 +308,7 @@ public final class NodeContext
         return settings.intOf(GROUPS);
     }
 
-    /** Longest command and longest reply by default: the lengths that the key-value store needs. */
+    /** The default for the longest command and the longest reply, in bytes. The key-value store needs this length. */
     public static final int MAX_LENGTH_DEFAULT = 1024 * 1024 - 1024;
 
     /** Longest header of a message with a command, a reply or entries. */
@@ -304,7 +318,9 @@ public final class NodeContext
     public static final String ELECTION_TIMEOUT_MIN_PROP_NAME = "ukehi.election.timeout.min";
     static final Setting<Long> ELECTION_TIMEOUT_MIN = ALL.time(ELECTION_TIMEOUT_MIN_PROP_NAME, 150 * MS, 1, HOUR);
 
-    /** Shortest election timeout. Each follower draws one between the shortest and the longest. */
+    /**
+     * The shortest election timeout. Each follower chooses its timeout at random between the shortest and the longest.
+     */
     public NodeContext electionTimeoutMinNs(final long value)
     {
         return set(ELECTION_TIMEOUT_MIN, value);
@@ -318,7 +334,7 @@ public final class NodeContext
     public static final String ELECTION_TIMEOUT_MAX_PROP_NAME = "ukehi.election.timeout.max";
     static final Setting<Long> ELECTION_TIMEOUT_MAX = ALL.time(ELECTION_TIMEOUT_MAX_PROP_NAME, 300 * MS, 1, HOUR);
 
-    /** Longest election timeout. A leader that has not heard a majority for so long steps down. */
+    /** The longest election timeout. A leader that has not heard from a majority for this long steps down. */
     public NodeContext electionTimeoutMaxNs(final long value)
     {
         return set(ELECTION_TIMEOUT_MAX, value);
@@ -339,7 +355,7 @@ public final class NodeContext
     static final Setting<Long> HEARTBEAT_INTERVAL = ALL.time(HEARTBEAT_INTERVAL_PROP_NAME, 50 * MS, 1, HOUR);
 
     /**
-     * Time between a leader's heartbeats. An idle leader waits up to 1.5 times as long, but at most half of the
+     * The time between a leader's heartbeats. An idle leader waits up to 1.5 times as long, but at most half of the
      * shortest election timeout.
      */
     public NodeContext heartbeatIntervalNs(final long value)
@@ -361,7 +377,10 @@ public final class NodeContext
     public static final String LEADER_PRIORITY_PROP_NAME = "ukehi.leader.priority";
     static final Setting<Long> LEADER_PRIORITY = ALL.number(LEADER_PRIORITY_PROP_NAME, 0, 0, 255);
 
-    /** A leader hands leadership over to a voter of a higher priority that has caught up. */
+    /**
+     * This member's priority as a leader. A leader transfers leadership to a voter that has a higher priority and has
+     * caught up.
+     */
     public NodeContext leaderPriority(final int value)
     {
         return set(LEADER_PRIORITY, value);
@@ -375,7 +394,7 @@ public final class NodeContext
     public static final String DEMOTION_TIMEOUT_PROP_NAME = "ukehi.demotion.timeout";
     static final Setting<Long> DEMOTION_TIMEOUT = ALL.time(DEMOTION_TIMEOUT_PROP_NAME, 0, 0);
 
-    /** A voter that is silent for so long becomes a learner until it returns. 0ns: never. */
+    /** A voter that has been silent for this long becomes a learner until it returns. 0 turns demotion off. */
     public NodeContext demotionTimeoutNs(final long value)
     {
         return set(DEMOTION_TIMEOUT, value);
@@ -390,7 +409,7 @@ public final class NodeContext
     static final Setting<Long> DEMOTION_MIN_VOTERS = ALL.number(
         DEMOTION_MIN_VOTERS_PROP_NAME, 3, 1, MAX_MEMBERS);
 
-    /** Voters that always remain when silent ones become learners. */
+    /** The number of voters that always remain when silent voters become learners. */
     public NodeContext demotionMinVoters(final int value)
     {
         return set(DEMOTION_MIN_VOTERS, value);
@@ -405,9 +424,9 @@ public final class NodeContext
     static final Setting<Boolean> READ_LEASE = ALL.flag(READ_LEASE_PROP_NAME, false);
 
     /**
-     * The leader answers lease reads without asking the others. Correct only while clocks run alike. A suspended
-     * machine notices it by its wall clock. Do not use leases where both clocks can stand still, as in a paused virtual
-     * machine.
+     * If true, the leader answers lease reads without asking the other members. Leases are correct only while the
+     * members' clocks run at nearly the same rate. A machine that was suspended notices that by its wall clock. Do not
+     * use leases where both the wall clock and the monotonic clock can stop, as in a paused virtual machine.
      */
     public NodeContext readLease(final boolean value)
     {
@@ -423,8 +442,8 @@ public final class NodeContext
     static final Setting<Long> READ_LEASE_MARGIN = ALL.time(READ_LEASE_MARGIN_PROP_NAME, 30 * MS, 0);
 
     /**
-     * A lease is this much shorter than the shortest election timeout. With 30 of 150 ms, the rates of two clocks may
-     * differ by a fifth.
+     * A lease is this much shorter than the shortest election timeout. With a margin of 30 ms and a timeout of 150 ms,
+     * the rates of two clocks may differ by a fifth.
      */
     public NodeContext readLeaseMarginNs(final long value)
     {
@@ -440,7 +459,10 @@ public final class NodeContext
     static final Setting<Long> MAX_COMMAND_LENGTH = ALL.size(
         MAX_COMMAND_LENGTH_PROP_NAME, MAX_LENGTH_DEFAULT, 1, MAX_LENGTH);
 
-    /** Longest command. A term of the streams between members is 8 times as long, at least 4 MiB, in shared memory. */
+    /**
+     * The longest command in bytes. A higher value needs more shared memory: each term buffer of the streams that carry
+     * entries between members is at least eight times as long, and at least 4 MiB.
+     */
     public NodeContext maxCommandLength(final int value)
     {
         return set(MAX_COMMAND_LENGTH, value);
@@ -455,7 +477,10 @@ public final class NodeContext
     static final Setting<Long> MAX_REPLY_LENGTH = ALL.size(
         MAX_REPLY_LENGTH_PROP_NAME, MAX_LENGTH_DEFAULT, 0, MAX_LENGTH);
 
-    /** Longest reply or message of the state machine, unless it needs more: the built-in store has 1023k. */
+    /**
+     * The longest reply of the state machine, and its longest message to clients, in bytes. A state machine can raise
+     * this limit with {@link StateMachine#maxReplyLength()}; the built-in store needs 1023 KiB.
+     */
     public NodeContext maxReplyLength(final int value)
     {
         return set(MAX_REPLY_LENGTH, value);
@@ -469,7 +494,7 @@ public final class NodeContext
     public static final String MAX_APPEND_LENGTH_PROP_NAME = "ukehi.max.append.length";
     static final Setting<Long> MAX_APPEND_LENGTH = ALL.size(MAX_APPEND_LENGTH_PROP_NAME, 256 * 1024, 1024, MAX_LENGTH);
 
-    /** Entries in one message to a follower; a longer entry goes alone. */
+    /** The most bytes of entries in one message to a follower. A longer entry is sent in a message of its own. */
     public NodeContext maxAppendLength(final int value)
     {
         return set(MAX_APPEND_LENGTH, value);
@@ -484,7 +509,7 @@ public final class NodeContext
     static final Setting<Long> MAX_INFLIGHT_LENGTH = ALL.size(
         MAX_INFLIGHT_LENGTH_PROP_NAME, 4 * 1024 * 1024, 1024, Integer.MAX_VALUE);
 
-    /** Bytes sent to one follower and not acknowledged; at least one message. */
+    /** The most bytes in flight to one follower: sent, and not yet acknowledged. One message is always allowed. */
     public NodeContext maxInflightLength(final int value)
     {
         return set(MAX_INFLIGHT_LENGTH, value);
@@ -498,7 +523,7 @@ public final class NodeContext
     public static final String MAX_INFLIGHT_MESSAGES_PROP_NAME = "ukehi.max.inflight.messages";
     static final Setting<Long> MAX_INFLIGHT_MESSAGES = ALL.number(MAX_INFLIGHT_MESSAGES_PROP_NAME, 128, 1, 64 * 1024);
 
-    /** Messages sent to one follower and not acknowledged. */
+    /** The most messages in flight to one follower: sent, and not yet acknowledged. */
     public NodeContext maxInflightMessages(final int value)
     {
         return set(MAX_INFLIGHT_MESSAGES, value);
@@ -514,8 +539,8 @@ public final class NodeContext
         PENDING_LIMIT_PROP_NAME, ReplicaLimits.PENDING_LIMIT_DEFAULT, 1, 16 * 1024 * 1024);
 
     /**
-     * Limit of unfinished commands, of all clients and the embedding program. Above half of it, the node accepts
-     * commands only from clients that have few of their own.
+     * The most commands in flight, over all clients and the embedding program. When more than half of this limit is in
+     * use, the node accepts commands only from clients that have few of their own in flight.
      */
     public NodeContext pendingLimit(final int value)
     {
@@ -531,7 +556,7 @@ public final class NodeContext
     static final Setting<Long> PENDING_LENGTH = ALL.size(
         PENDING_LENGTH_PROP_NAME, ReplicaLimits.PENDING_LENGTH_DEFAULT, 1024, 1 << 30);
 
-    /** Bytes of commands without an outcome. One command is always accepted. */
+    /** The most bytes of all commands in flight. The node always accepts one command, even if it is longer. */
     public NodeContext pendingLength(final int value)
     {
         return set(PENDING_LENGTH, value);
@@ -546,7 +571,7 @@ public final class NodeContext
     static final Setting<Long> APPLY_LIMIT = ALL.number(
         APPLY_LIMIT_PROP_NAME, ReplicaLimits.APPLY_LIMIT_DEFAULT, 1, Integer.MAX_VALUE);
 
-    /** Entries applied in one cycle, so that heartbeats are not delayed for long. */
+    /** The most entries that the node applies in one duty cycle, so that heartbeats are not delayed for long. */
     public NodeContext applyLimit(final int value)
     {
         return set(APPLY_LIMIT, value);
@@ -561,7 +586,10 @@ public final class NodeContext
     static final Setting<Long> COMMAND_QUEUE_LENGTH = ALL.size(
         COMMAND_QUEUE_LENGTH_PROP_NAME, 4 * 1024 * 1024, 64 * 1024, 1 << 29);
 
-    /** Queue of the embedding program's commands; at least 8 times the longest command. */
+    /**
+     * The length of the queue for the embedding program's commands, in bytes. The queue is at least eight times as long
+     * as the longest command.
+     */
     public NodeContext commandQueueLength(final int value)
     {
         return set(COMMAND_QUEUE_LENGTH, value);
@@ -576,8 +604,8 @@ public final class NodeContext
     static final Setting<Long> TIMER_LIMIT = ALL.number(TIMER_LIMIT_PROP_NAME, 0, 0, NodeBudget.MAX_TIMER_LIMIT);
 
     /**
-     * Pending timers for which this member has memory; 0 for as many as always fit into a quarter of the group's heap.
-     * The members agree on the lowest value.
+     * The number of pending timers for which this member has memory. With 0, the member takes as many as always fit
+     * into a quarter of the group's heap. The members agree on the lowest value.
      */
     public NodeContext timerLimit(final int value)
     {
@@ -594,8 +622,8 @@ public final class NodeContext
         PUSH_RETENTION_PROP_NAME, SessionLimits.DEFAULT.pushRetention(), 0, 1 << 30);
 
     /**
-     * Memory for messages to clients, on each member. The leader's value applies to all. A change takes effect when the
-     * next client connects. Upgrade all members before you set it.
+     * The bytes of memory in which each member keeps messages to clients. The leader's value applies to all members,
+     * and a change takes effect when the next client connects. Set it only when all members run 0.2.0 or later.
      */
     public NodeContext pushRetention(final int value)
     {
@@ -611,8 +639,8 @@ public final class NodeContext
     static final Setting<String> DATA_DIR = ALL.text(DATA_DIR_PROP_NAME, null);
 
     /**
-     * Directory on a local disk; {@code ukehi-data/node-ID} if not set. Created if necessary, locked while the node
-     * runs.
+     * The data directory, which must be on a local disk; {@code ukehi-data/node-ID} if it is not set. The node creates
+     * the directory if necessary, and locks it while it runs.
      */
     public NodeContext dataDirectoryName(final String value)
     {
@@ -634,9 +662,9 @@ public final class NodeContext
     static final Setting<Durability> DURABILITY = ALL.choice(DURABILITY_PROP_NAME, Durability.BATCH);
 
     /**
-     * When an entry counts as durable. ASYNC: the operating system has it; it survives the process but not the machine.
-     * BATCH: forced to disk together with others, by a separate thread. EVERY: the node forces each batch before it
-     * continues.
+     * When an entry counts as durable. {@code ASYNC}: when the operating system has it, so it survives a crash of the
+     * process but not of the machine. {@code BATCH}: after an fsync, which a separate thread runs for many entries at
+     * once. {@code EVERY}: after an fsync, for which the node waits before it continues.
      */
     public NodeContext durability(final Durability value)
     {
@@ -652,8 +680,9 @@ public final class NodeContext
     static final Setting<Long> FSYNC_PAUSE = ALL.time(FORCE_PAUSE_PROP_NAME, 0, 0, 10 * MS);
 
     /**
-     * With BATCH: least pause after a force of the log during which more entries came. Batches are then fewer and
-     * larger, for members that share a disk. On a throttled disk a member finds a longer pause by itself.
+     * With {@code BATCH}, the shortest pause after an fsync of the log during which more entries arrived. A pause gives
+     * fewer and larger batches, which helps members that share a disk. On a throttled disk a member finds a longer
+     * pause by itself.
      */
     public NodeContext forcePauseNs(final long value)
     {
@@ -669,7 +698,7 @@ public final class NodeContext
     static final Setting<CorruptionPolicy> CORRUPTION_POLICY = ALL.choice(
         CORRUPTION_POLICY_PROP_NAME, CorruptionPolicy.TRUNCATE_TO_LAST_GOOD);
 
-    /** What a start does with damaged data. */
+    /** What a starting node does with damaged data. */
     public NodeContext corruptionPolicy(final CorruptionPolicy value)
     {
         return set(CORRUPTION_POLICY, value);
@@ -683,7 +712,7 @@ public final class NodeContext
     public static final String REPAIR_TIMEOUT_PROP_NAME = "ukehi.repair.timeout";
     static final Setting<Long> REPAIR_TIMEOUT = ALL.time(REPAIR_TIMEOUT_PROP_NAME, 30 * SECOND, 1);
 
-    /** How long a reader waits for other members to repair a damaged entry before the node stops. */
+    /** How long the node waits for other members to repair a damaged entry that it needs. After this time it stops. */
     public NodeContext repairTimeoutNs(final long value)
     {
         return set(REPAIR_TIMEOUT, value);
@@ -697,7 +726,7 @@ public final class NodeContext
     public static final String SLOW_DISK_THRESHOLD_PROP_NAME = "ukehi.slow.disk.threshold";
     static final Setting<Long> SLOW_DISK_THRESHOLD = ALL.time(SLOW_DISK_THRESHOLD_PROP_NAME, 250 * MS, 0);
 
-    /** A leader's disk is slow if an entry takes longer to become durable. 0: never. */
+    /** A leader's disk counts as slow if an entry takes longer than this to become durable. 0 turns the check off. */
     public NodeContext slowDiskThresholdNs(final long value)
     {
         return set(SLOW_DISK_THRESHOLD, value);
@@ -711,7 +740,7 @@ public final class NodeContext
     public static final String SLOW_DISK_TIMEOUT_PROP_NAME = "ukehi.slow.disk.timeout";
     static final Setting<Long> SLOW_DISK_TIMEOUT = ALL.time(SLOW_DISK_TIMEOUT_PROP_NAME, 5 * SECOND, 1);
 
-    /** A leader whose disk is slow for so long hands over leadership. */
+    /** A leader whose disk has been slow for this long transfers leadership. */
     public NodeContext slowDiskTimeoutNs(final long value)
     {
         return set(SLOW_DISK_TIMEOUT, value);
@@ -730,8 +759,9 @@ public final class NodeContext
         SEGMENT_LENGTH_PROP_NAME, SEGMENT_LENGTH_DEFAULT, 4096, Integer.MAX_VALUE);
 
     /**
-     * Length of a log file: a multiple of 4096 that holds the longest command. If it is not set and the longest command
-     * needs more, it is 32 MiB. Two files are prepared at any time, and up to eight old ones are kept for reuse.
+     * The length of a log segment, which is one file. It must be a multiple of 4096 and hold the longest command. If it
+     * is not set and the longest command needs more than the default, the node uses 32 MiB. The log keeps two prepared
+     * segments at any time, and up to eight old ones for reuse.
      */
     public NodeContext segmentLength(final int value)
     {
@@ -749,8 +779,8 @@ public final class NodeContext
 
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
-     * says so. While this is not set, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first,
-     * unless it is so long that a leader skips it. 0: not by entries.
+     * says so. If you do not set it, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first; this
+     * wait does not apply to snapshots so large that a leader skips them. 0 turns this trigger off.
      */
     public NodeContext snapshotEntries(final long value)
     {
@@ -765,7 +795,7 @@ public final class NodeContext
     public static final String SNAPSHOT_LENGTH_PROP_NAME = "ukehi.snapshot.length";
     static final Setting<Long> SNAPSHOT_LENGTH = ALL.size(SNAPSHOT_LENGTH_PROP_NAME, 0, 0, Integer.MAX_VALUE);
 
-    /** A snapshot is due after so many bytes of applied log. 0: not by length. */
+    /** A snapshot is due after the node has applied this many bytes of log. 0 turns this trigger off. */
     public NodeContext snapshotLength(final int value)
     {
         return set(SNAPSHOT_LENGTH, value);
@@ -779,7 +809,7 @@ public final class NodeContext
     public static final String SNAPSHOT_INTERVAL_PROP_NAME = "ukehi.snapshot.interval";
     static final Setting<Long> SNAPSHOT_INTERVAL = ALL.time(SNAPSHOT_INTERVAL_PROP_NAME, 0, 0);
 
-    /** A snapshot is due after this time. 0ns: not by time. */
+    /** A snapshot is due after this time. 0 turns this trigger off. */
     public NodeContext snapshotIntervalNs(final long value)
     {
         return set(SNAPSHOT_INTERVAL, value);
@@ -799,7 +829,7 @@ public final class NodeContext
     public static final String SNAPSHOT_MIN_ENTRIES_PROP_NAME = "ukehi.snapshot.min.entries";
     static final Setting<Long> SNAPSHOT_MIN_ENTRIES = ALL.number(SNAPSHOT_MIN_ENTRIES_PROP_NAME, 1, 0, Long.MAX_VALUE);
 
-    /** No snapshot is due with fewer new entries. */
+    /** No snapshot is due until the log has at least this many new entries. */
     public NodeContext snapshotMinEntries(final long value)
     {
         return set(SNAPSHOT_MIN_ENTRIES, value);
@@ -815,8 +845,9 @@ public final class NodeContext
         SNAPSHOT_LOG_PERCENT_PROP_NAME, SnapshotPolicy.LOG_PERCENT_DEFAULT, 0, SnapshotPolicy.MAX_LOG_PERCENT);
 
     /**
-     * A snapshot by entries waits until the log since the last one is this percentage of that snapshot's size. At 100,
-     * snapshots write no more than the log does. 0: the size of a snapshot does not delay the next one.
+     * A snapshot that is due by entries waits until the log since the last snapshot has reached this percentage of that
+     * snapshot's size. At 100, snapshots write no more than the log does. With 0, the size of a snapshot does not delay
+     * the next one.
      */
     public NodeContext snapshotLogPercent(final long value)
     {
@@ -832,7 +863,10 @@ public final class NodeContext
     static final Setting<Long> SNAPSHOT_LOG_MAX = ALL.size(
         SNAPSHOT_LOG_MAX_PROP_NAME, SnapshotPolicy.MAX_LOG_BYTES_DEFAULT, 1, Integer.MAX_VALUE);
 
-    /** This much log since the last snapshot is enough for the next one, however large the last one was. */
+    /**
+     * The wait for {@code ukehi.snapshot.log.percent} ends after this many bytes of new log, however large the last
+     * snapshot was.
+     */
     public NodeContext snapshotLogMax(final int value)
     {
         return set(SNAPSHOT_LOG_MAX, value);
@@ -848,7 +882,7 @@ public final class NodeContext
         SNAPSHOT_WRITE_RATE_PROP_NAME, SnapshotPolicy.WRITE_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** Highest rate of writing a snapshot, per second. */
+    /** The most bytes per second with which the node writes a snapshot. */
     public NodeContext snapshotWriteRate(final int value)
     {
         return set(SNAPSHOT_WRITE_RATE, value);
@@ -863,7 +897,7 @@ public final class NodeContext
     static final Setting<Long> SNAPSHOT_RETENTION = ALL.number(
         SNAPSHOT_RETENTION_PROP_NAME, SnapshotConfig.RETENTION_DEFAULT, 1, 100);
 
-    /** Snapshots kept. */
+    /** The number of snapshots that the node keeps. */
     public NodeContext snapshotRetention(final int value)
     {
         return set(SNAPSHOT_RETENTION, value);
@@ -879,8 +913,8 @@ public final class NodeContext
         SNAPSHOT_TAIL_ENTRIES_PROP_NAME, SnapshotPolicy.TAIL_ENTRIES_DEFAULT, 0, Long.MAX_VALUE);
 
     /**
-     * Log entries kept below the newest snapshot, for followers that are slightly behind, and so that a start can use
-     * an older snapshot. The log is removed by whole files.
+     * The number of log entries that the node keeps below its newest snapshot, for followers that lag slightly and so
+     * that a start can use an older snapshot. The node removes only whole segments.
      */
     public NodeContext snapshotTailEntries(final long value)
     {
@@ -897,8 +931,8 @@ public final class NodeContext
         SNAPSHOT_LAG_ENTRIES_PROP_NAME, SnapshotPolicy.LAG_ENTRIES_DEFAULT, 0, Long.MAX_VALUE);
 
     /**
-     * Most entries that a leader keeps below the newest snapshot for a follower that is further behind; at least those
-     * of the tail.
+     * The most entries that a leader keeps below its newest snapshot for a follower that lags further. It must be at
+     * least {@code ukehi.snapshot.tail.entries}.
      */
     public NodeContext snapshotLagEntries(final long value)
     {
@@ -915,7 +949,7 @@ public final class NodeContext
         SNAPSHOT_TRANSFER_RATE_PROP_NAME, SnapshotPolicy.TRANSFER_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** Highest rate of sending a snapshot to a follower, per second. */
+    /** The most bytes per second with which a leader sends a snapshot to a follower. */
     public NodeContext snapshotTransferRate(final int value)
     {
         return set(SNAPSHOT_TRANSFER_RATE, value);
@@ -929,7 +963,7 @@ public final class NodeContext
     public static final String SESSION_LIMIT_PROP_NAME = "ukehi.session.limit";
     static final Setting<Long> SESSION_LIMIT = ALL.number(SESSION_LIMIT_PROP_NAME, 128, 1, 64 * 1024);
 
-    /** Connected clients. Set it alike on all members, because each client connects to all. */
+    /** The most connected clients. Set it alike on all members, because each client connects to all of them. */
     public NodeContext sessionLimit(final int value)
     {
         return set(SESSION_LIMIT, value);
@@ -943,7 +977,7 @@ public final class NodeContext
     public static final String SESSION_TIMEOUT_PROP_NAME = "ukehi.session.timeout";
     static final Setting<Long> SESSION_TIMEOUT = ALL.time(SESSION_TIMEOUT_PROP_NAME, 10 * SECOND, 1, HOUR);
 
-    /** A client that is silent for so long loses its session. A session lasts at least 2 s. */
+    /** A client that is silent for this long loses its session. A value below 2 s counts as 2 s. */
     public NodeContext sessionTimeoutNs(final long value)
     {
         return set(SESSION_TIMEOUT, value);
@@ -964,7 +998,7 @@ public final class NodeContext
     static final Setting<Long> SESSION_COMMAND_LIMIT = ALL.number(
         SESSION_COMMAND_LIMIT_PROP_NAME, SessionLimits.DEFAULT.replyLimit(), 1, 64 * 1024);
 
-    /** Unanswered commands of a client. */
+    /** The most commands that one client may have in flight. */
     public NodeContext sessionCommandLimit(final int value)
     {
         return set(SESSION_COMMAND_LIMIT, value);
@@ -979,7 +1013,7 @@ public final class NodeContext
     static final Setting<Long> SESSION_INFLIGHT_LENGTH = ALL.size(
         SESSION_INFLIGHT_LENGTH_PROP_NAME, SessionLimits.DEFAULT.inflightBytes(), 1024, 1 << 30);
 
-    /** Bytes of a client's unanswered commands. One command is always accepted. */
+    /** The most bytes of one client's commands in flight. The node always accepts one command, even if it is longer. */
     public NodeContext sessionInflightLength(final int value)
     {
         return set(SESSION_INFLIGHT_LENGTH, value);
@@ -995,8 +1029,8 @@ public final class NodeContext
         SESSION_REPLY_LENGTH_PROP_NAME, SessionLimits.DEFAULT.replyBytesLimit(), 1024, 1 << 30);
 
     /**
-     * Replies kept for a client until it confirms them; above it the node takes no command from it. Less if many
-     * clients share little memory.
+     * The most bytes of replies that the node keeps for one client until the client confirms them. Above this limit,
+     * the node takes no command from that client. The limit is lower if many clients share little memory.
      */
     public NodeContext sessionReplyLength(final int value)
     {
@@ -1011,7 +1045,10 @@ public final class NodeContext
     public static final String IPC_INGRESS_PROP_NAME = "ukehi.ipc.ingress";
     static final Setting<Boolean> IPC_INGRESS = ALL.flag(IPC_INGRESS_PROP_NAME, true);
 
-    /** Clients on the same media driver may use {@code aeron:ipc}, stream 100 + member id. */
+    /**
+     * If true, clients that use the node's media driver may connect through {@code aeron:ipc}. The stream id is 100
+     * plus the member id.
+     */
     public NodeContext ipcIngress(final boolean value)
     {
         return set(IPC_INGRESS, value);
@@ -1025,15 +1062,15 @@ public final class NodeContext
     public static final String DRIVER_MODE_PROP_NAME = "ukehi.driver.mode";
     static final Setting<DriverMode> DRIVER_MODE = ALL.choice(DRIVER_MODE_PROP_NAME, DriverMode.INVOKER);
 
-    /** Which media driver the node uses. EMBEDDED is the default with other idle strategies than WAIT. */
+    /** Which media driver the node uses. See {@link #driverMode()} for the default. */
     public NodeContext driverMode(final DriverMode value)
     {
         return set(DRIVER_MODE, value);
     }
 
     /**
-     * The driver mode. The default is INVOKER for a duty cycle that waits for work ({@link Idle#WAIT}), and EMBEDDED
-     * for others.
+     * The driver mode. The default is {@code INVOKER} if the duty cycle has its own thread and waits for work
+     * ({@link Idle#WAIT}), and {@code EMBEDDED} otherwise.
      */
     public DriverMode driverMode()
     {
@@ -1045,8 +1082,8 @@ public final class NodeContext
     static final Setting<String> AERON_DIR = ALL.text(AERON_DIR_PROP_NAME, null);
 
     /**
-     * Directory of the media driver; required for EXTERNAL. Otherwise a directory of this member alone, beside Aeron's
-     * default one.
+     * The directory of the media driver. It is required with {@link DriverMode#EXTERNAL}. In the other modes, if it is
+     * not set, the member creates a directory of its own beside Aeron's default one.
      */
     public NodeContext aeronDirectoryName(final String value)
     {
@@ -1062,8 +1099,8 @@ public final class NodeContext
     static final Setting<Long> SHARED_MEMORY_LIMIT = ALL.size(SHARED_MEMORY_LIMIT_PROP_NAME, 0, 0, Long.MAX_VALUE);
 
     /**
-     * Most shared memory that the member's own media driver takes. 0 chooses it by what is free at the start. Set it if
-     * several members or other programs share that memory.
+     * The most bytes of shared memory that the member's own media driver takes. With 0, the member derives the limit
+     * from what is free at its start. Set it if several members or other programs share that memory.
      */
     public NodeContext sharedMemoryLimit(final long value)
     {
@@ -1080,7 +1117,7 @@ public final class NodeContext
 
     /**
      * What the node does when it has no work. If this is not set it uses {@link Idle#WAIT}, but under load it first
-     * polls for a moment, if the processors suffice ({@link #describeLayout()}).
+     * polls for a moment, if it has enough CPUs ({@link #describeLayout()}).
      */
     public NodeContext idleStrategyName(final Idle value)
     {
@@ -1104,8 +1141,8 @@ public final class NodeContext
     }
 
     /**
-     * One line for a log: how the duty cycle waits for work, and why. The settings and the number of processors
-     * decide it. The wording may change.
+     * Returns one line for a log that says how the duty cycle waits for work, and why. That depends on the settings and
+     * the number of CPUs. The wording may change.
      */
     public String describeLayout()
     {
@@ -1125,8 +1162,9 @@ public final class NodeContext
     static final Setting<String> HTTP_ENDPOINT = ALL.text(HTTP_ENDPOINT_PROP_NAME, null);
 
     /**
-     * Where the member answers HTTP: {@code HOST:PORT}; {@code HOST}, with the number of the client port; or
-     * {@code off}. If not set, {@code ukehi node} uses {@code localhost}, and a node in a program has none.
+     * Where the member answers HTTP: {@code HOST:PORT}; {@code HOST} alone, which uses the number of the client port;
+     * or {@code off}. If it is not set, {@code ukehi node} uses {@code localhost}, and a node in your program has no
+     * endpoint.
      */
     public NodeContext httpEndpoint(final String value)
     {
@@ -1160,7 +1198,10 @@ public final class NodeContext
     public static final String HTTP_TOKEN_PROP_NAME = "ukehi.http.token";
     static final Setting<String> HTTP_TOKEN = ALL.text(HTTP_TOKEN_PROP_NAME, null);
 
-    /** Turns on administration over HTTP: a token of 16 characters or more, or {@code @FILE} for a file with it. */
+    /**
+     * Turns on administration over HTTP. The value is a token of 16 characters or more, or {@code @FILE} for a file
+     * that contains it.
+     */
     public NodeContext httpToken(final String value)
     {
         return set(HTTP_TOKEN, value);
@@ -1174,7 +1215,7 @@ public final class NodeContext
     public static final String SECURITY_DIR_PROP_NAME = "ukehi.security.dir";
     static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
 
-    /** Turns security on: the directory with the member's certificate. */
+    /** The directory with the member's certificate. Setting it turns security on. */
     public NodeContext securityDirectoryName(final String value)
     {
         return set(SECURITY_DIR, value);
@@ -1193,7 +1234,10 @@ public final class NodeContext
     public static final String SECURITY_PLAIN_PROP_NAME = "ukehi.security.plain";
     static final Setting<Boolean> SECURITY_PLAIN = ALL.flag(SECURITY_PLAIN_PROP_NAME, false);
 
-    /** While security is switched on or off: the member also talks to those without it. This protects nothing. */
+    /**
+     * If true, the member also talks to processes without security, so it is not protected. Use it only while you
+     * switch security on or off.
+     */
     public NodeContext securityPlain(final boolean value)
     {
         return set(SECURITY_PLAIN, value);
@@ -1205,8 +1249,8 @@ public final class NodeContext
     }
 
     /**
-     * Term length of the streams of entries, unless longer commands need more. It holds a window of 2 MiB. Aeron writes
-     * to the terms in turn, so longer terms would use the processor's caches less well.
+     * The length of the term buffers of the streams of entries, unless longer commands need more. It holds a window of
+     * 2 MiB. Aeron writes to the term buffers in turn, so longer ones would use the CPU's caches less well.
      */
     private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
 
@@ -1238,11 +1282,11 @@ public final class NodeContext
     }
 
     /**
-     * Reads settings from system properties, the environment and a file.
+     * Reads settings from system properties, the environment and a file. {@link #conclude()} later reports wrong
+     * settings and unknown names in the file.
      *
-     * @param file of properties, as {@code ukehi.member.id=1}.
-     * @throws IOException if the file cannot be read. {@link #conclude()} reports wrong settings and unknown names in
-     *                     it.
+     * @param file a file of properties, such as {@code ukehi.member.id=1}.
+     * @throws IOException if the file cannot be read.
      */
     public static NodeContext load(final Path file) throws IOException
     {
@@ -1273,13 +1317,13 @@ public final class NodeContext
      * Checks the settings, and computes defaults that depend on other settings.
      *
      * @return this.
-     * @throws ConfigurationException that names all wrong settings.
+     * @throws ConfigurationException if settings are wrong. It names all of them.
      */
     public NodeContext conclude()
     {
         if (isConcluded)
         {
-            throw new IllegalStateException("a context belongs to one node");
+            throw new IllegalStateException("this context is concluded already: create a new one for each node");
         }
         final List<String> problems = settings.problems();
         unknownNames.forEach(name -> problems.add(name + ": there is no such setting"));
@@ -1382,8 +1426,8 @@ public final class NodeContext
     }
 
     /**
-     * Shared memory in bytes that the member's own media driver needs for the other members and for 128 clients. For
-     * containers, whose shared memory is limited.
+     * Returns the bytes of shared memory that the member's own media driver needs for the other members and for 128
+     * clients. Use it to size a container, whose shared memory is limited.
      */
     public long sharedMemoryLength()
     {
@@ -1391,8 +1435,8 @@ public final class NodeContext
     }
 
     /**
-     * Lines for a log, after {@link #conclude()}: how many clients the member takes, and how much memory it may take
-     * for what. The wording may change.
+     * Returns lines for a log that say how many clients the member accepts, and how much memory it may use for each
+     * purpose. Call it after {@link #conclude()}. The wording may change.
      */
     public List<String> describeBudget()
     {
@@ -1400,8 +1444,9 @@ public final class NodeContext
     }
 
     /**
-     * What this machine lacks for these settings, after {@link #conclude()}; empty if everything fits. The node passes
-     * the same to its error handler when it starts. The wording may change.
+     * Returns what this machine lacks for these settings; the list is empty if everything fits. Call it after
+     * {@link #conclude()}. The node passes the same warnings to its error handler when it starts. The wording may
+     * change.
      */
     public List<String> budgetWarnings()
     {
@@ -1412,7 +1457,7 @@ public final class NodeContext
     {
         if (!isConcluded)
         {
-            throw new IllegalStateException("a budget follows from all settings: launch the node or conclude() first");
+            throw new IllegalStateException("the budget needs all settings: launch the node or call conclude() first");
         }
         return budget();
     }
@@ -1427,7 +1472,7 @@ public final class NodeContext
         return budget;
     }
 
-    /** The settings of the consensus rules, without what the member finds in its data directory or draws. */
+    /** The settings of Raft, without the values that the member finds in its data directory or chooses at random. */
     RaftConfig raftConfig()
     {
         final RaftConfig config = new RaftConfig(memberId());
@@ -1519,8 +1564,8 @@ public final class NodeContext
     }
 
     /**
-     * Whether the duty cycle runs within {@link UkehiNode#invoke()} instead of its own thread. The log's flusher keeps
-     * its thread.
+     * If true, the duty cycle runs within {@link UkehiNode#invoke()} instead of on its own thread. The log's flusher
+     * keeps its thread.
      */
     public NodeContext useAgentInvoker(final boolean isInvoked)
     {
@@ -1533,7 +1578,7 @@ public final class NodeContext
         return isAgentInvoked;
     }
 
-    /** The application's state machine. Required. */
+    /** The application's state machine. It is required. */
     public NodeContext stateMachine(final StateMachine machine)
     {
         stateMachine = machine;
@@ -1545,7 +1590,10 @@ public final class NodeContext
         return stateMachine;
     }
 
-    /** Called for each command of {@link UkehiNode#offer} that has ended; none by default. */
+    /**
+     * The listener that receives the outcome of each command that was passed to {@link UkehiNode#offer}. There is none
+     * by default.
+     */
     public NodeContext commandListener(final CommandListener listener)
     {
         commandListener = listener;
@@ -1558,8 +1606,8 @@ public final class NodeContext
     }
 
     /**
-     * Receives all errors, including one that stops the node. Any thread of the node may call it. By default errors are
-     * printed.
+     * The handler that receives all errors, including one that stops the node. Any thread of the node may call it. By
+     * default errors are printed.
      */
     public NodeContext errorHandler(final ErrorHandler handler)
     {
@@ -1641,21 +1689,21 @@ public final class NodeContext
             own : new NodeAddress(own.id(), listenHost(), own.peerPort(), own.clientPort());
     }
 
-    /** The members, after {@link #conclude()}. */
+    /** The members in {@code ukehi.members}. Call it after {@link #conclude()}. */
     public List<MemberAddress> memberAddresses()
     {
         return addresses.stream().map(MemberAddress::of).toList();
     }
 
-    /** This member's address, after {@link #conclude()}; null if it is not one of the members. */
+    /** This member's address; null if it is not one of the members. Call it after {@link #conclude()}. */
     public MemberAddress ownAddress()
     {
         return MemberAddress.of(own());
     }
 
     /**
-     * The address at which this member listens, after {@link #conclude()}: its own, or the same ports at
-     * {@link #listenHost()}.
+     * The address at which this member listens: its own address, or the same ports at {@link #listenHost()}. Call it
+     * after {@link #conclude()}.
      */
     public MemberAddress listenAddress()
     {

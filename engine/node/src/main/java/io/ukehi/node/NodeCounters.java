@@ -15,8 +15,9 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The counters of a node, for other threads of its process and, as Aeron counters, for any process that maps the media
- * driver's counters file. The key of each counter holds the node's cluster, group and member id.
+ * The counters of a node. Other threads of its process read them here. They are also Aeron counters, so any process
+ * that maps the media driver's counters file can read them. The key of each counter holds the node's cluster, group and
+ * member id.
  * <p>
  * The duty-cycle thread writes changed values once in a cycle. Any thread may read them, also after the node has
  * closed.
@@ -26,7 +27,7 @@ public final class NodeCounters implements AutoCloseable
     /** The counters. The type id of the Aeron counter is {@link #TYPE_ID_BASE} plus the ordinal. */
     public enum Kind
     {
-        /** {@link NodeRole}, by value. */
+        /** The member's role, as the value of a {@link NodeRole}. */
         ROLE,
 
         /** Current term. */
@@ -41,25 +42,25 @@ public final class NodeCounters implements AutoCloseable
         /** Newest index in the log. */
         LAST_INDEX,
 
-        /** Highest index that is as durable as configured. */
+        /** Highest index that is durable, in the sense of {@code ukehi.durability}. */
         DURABLE_INDEX,
 
         /** Highest index known to be committed. */
         COMMIT_INDEX,
 
-        /** Highest index that the state contains. */
+        /** Highest index that the state machine has applied. */
         APPLIED_INDEX,
 
-        /** Elections in which this member stood. */
+        /** Number of elections in which this member was a candidate. */
         ELECTION_COUNT,
 
-        /** Errors reported. */
+        /** Number of errors that the node has reported. */
         ERROR_COUNT,
 
-        /** Invalid messages from peers and clients that were dropped or refused. */
+        /** Number of invalid messages from peers and clients that were dropped or refused. */
         DROP_COUNT,
 
-        /** Clients connected. */
+        /** Number of connected clients. */
         SESSION_COUNT,
 
         /** Highest index that the node may have acknowledged and lost; 0 if none. See {@link NodeRole#DOUBTFUL}. */
@@ -68,7 +69,7 @@ public final class NodeCounters implements AutoCloseable
         /** First entry of the log that is known to be damaged and not repaired yet; 0 if there is none. */
         DAMAGED_INDEX,
 
-        /** Damaged entries that were repaired from other members since the start. */
+        /** Number of damaged entries that were repaired from other members since the start. */
         REPAIR_COUNT,
 
         /** Index of the newest durable snapshot; 0 if there is none. */
@@ -77,46 +78,52 @@ public final class NodeCounters implements AutoCloseable
         /** Bytes of snapshots sent to peers since the start. */
         SNAPSHOT_SENT_BYTES,
 
-        /** Progress of the snapshot that the node receives, in percent; -1 if it receives none. */
+        /** Progress of the snapshot that the node is receiving, in percent; -1 if there is none. */
         SNAPSHOT_RECEIVED_PERCENT,
 
-        /** Progress of the slowest snapshot that the node sends, in percent; -1 if it sends none. */
+        /** Progress of the slowest snapshot that the node is sending, in percent; -1 if there is none. */
         SNAPSHOT_SENT_PERCENT,
 
-        /** Bytes written of the snapshot that the node takes; -1 if it takes none. */
+        /** Bytes written so far of the snapshot that the node is taking; -1 if there is none. */
         SNAPSHOT_TAKEN_BYTES,
 
-        /** Progress of the snapshot that the node loads, in percent; -1 if it loads none. */
+        /** Progress of the snapshot that the node is loading, in percent; -1 if there is none. */
         SNAPSHOT_LOADED_PERCENT,
 
-        /** Last index that the node replays before it takes part; at least that of the newest snapshot. */
+        /**
+         * Last index that the node replays before it takes part in the cluster; at least the index of the newest
+         * snapshot.
+         */
         REPLAY_TO_INDEX,
 
-        /** Repeated commands of clients, which were answered again or were still under way. */
+        /** Number of commands that clients sent again. The node answered them again, or they were still in flight. */
         REPEAT_COUNT,
 
-        /** Clients refused because of the session limit. */
+        /** Number of clients that were refused because of the session limit. */
         REFUSED_CLIENT_COUNT,
 
-        /** Clients disconnected after the session timeout. */
+        /** Number of clients that were disconnected because they were silent for the session timeout. */
         SILENT_CLIENT_COUNT,
 
-        /** Clients disconnected because they did not read their replies. */
+        /** Number of clients that were disconnected because they did not read their replies. */
         SLOW_CLIENT_COUNT,
 
-        /** Clients replaced by newcomers because they had sent only Connect. */
+        /**
+         * Number of half-open connections that were closed to make room for new clients. The client of a half-open
+         * connection has sent nothing but its request to connect.
+         */
         HALF_OPEN_CLIENT_COUNT,
 
         /** Highest index that the leader says is committed, as far as this member has heard. */
         LEADER_COMMIT_INDEX,
 
-        /** Commands at the leader that are not committed and applied yet. */
+        /** Number of commands in flight at the leader, which are not committed and applied yet. */
         PENDING_COUNT,
 
-        /** Duty cycles that began more than 10 ms late: the process was paused, or a callback was slow. */
+        /** Number of duty cycles that began more than 10 ms late: the process was paused, or a callback was slow. */
         LATE_CYCLE_COUNT,
 
-        /** Bytes of the state, as the state machine counts them; -1 if it does not. */
+        /** Bytes of the state, as the state machine counts them; -1 if it does not count them. */
         STATE_SIZE,
 
         /** Limit of the state's bytes on which the members have agreed; -1 if there is none. */
@@ -215,7 +222,7 @@ public final class NodeCounters implements AutoCloseable
         }
     }
 
-    /** Any thread. */
+    /** Returns the value of a counter. Any thread may call this. */
     public long get(final Kind kind)
     {
         return values.getAcquire(kind.ordinal());
@@ -276,7 +283,7 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_replay_to_index", "The member replays its log up to this index before it takes part", value);
             case REPEAT_COUNT -> to.counter(
                 "ukehi_commands_repeated", "Client commands received again, and not applied again", value);
-            case PENDING_COUNT -> to.gauge("ukehi_commands_pending", "Commands without an outcome", value);
+            case PENDING_COUNT -> to.gauge("ukehi_commands_pending", "Commands in flight", value);
             case LATE_CYCLE_COUNT -> to.counter(
                 "ukehi_duty_cycles_late", "Duty cycles that began more than 10 ms late", value);
             case STATE_SIZE -> to.gauge("ukehi_state_size_bytes", "Bytes of the state; -1 if unknown", value);
@@ -307,8 +314,8 @@ public final class NodeCounters implements AutoCloseable
     }
 
     /**
-     * Removes the counters from the media driver's file. Their values stay readable here. Duty-cycle thread, or any
-     * thread after its end.
+     * Removes the counters from the media driver's file. Their values stay readable here. Only the duty-cycle thread
+     * may call this, or any thread once that one has ended.
      */
     @Override
     public void close()

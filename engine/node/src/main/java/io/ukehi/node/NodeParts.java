@@ -62,7 +62,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     private static final int ROUSE_AFTER_MS = 5_000;
 
     /** How long close() waits for a callback. */
-    private static final long CALLBACK_PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long CALLBACK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private final NodeContext context;
     private final ThreadLayout layout;
@@ -93,8 +93,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     /**
      * Prepares the parts. {@link #launch()} opens them.
      *
-     * @param context concluded.
-     * @param shared  driver of all groups in this process; null if the node has its own or an external one.
+     * @param context the settings, which must be concluded.
+     * @param shared  the media driver of all groups in this process; null if the node has its own or an external one.
      */
     NodeParts(final NodeContext context, final SharedDriver shared)
     {
@@ -116,7 +116,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
-        this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_PATIENCE_NS);
+        this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
     }
 
     /** The media driver may have got another directory than that in the settings. */
@@ -311,7 +311,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             null == shared ? security : null);
     }
 
-    /** A leader that stops in order hands over leadership first. */
+    /** A leader that shuts down cleanly hands over leadership first. */
     private void handOver()
     {
         if (NodeRole.LEADER.value() != counters.get(NodeCounters.Kind.ROLE) || null == agent)
@@ -322,10 +322,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             requests.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
         final long beganNs = clock.nanoTime();
         // Only the duty cycle knows the round trips, and it may be stuck.
-        final AtomicLong patienceNs = new AtomicLong(context.electionTimeoutMaxNs());
-        agent.execute(replica -> patienceNs.set(replica.raft().longestTimeoutNs()));
+        final AtomicLong timeoutNs = new AtomicLong(context.electionTimeoutMaxNs());
+        agent.execute(replica -> timeoutNs.set(replica.raft().longestTimeoutNs()));
         while (NodeRole.LEADER.value() == counters.get(NodeCounters.Kind.ROLE) && null == agent.failure() &&
-            clock.nanoTime() - beganNs < patienceNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
+            clock.nanoTime() - beganNs < timeoutNs.get() && !(begun.isDone() && !begun.join().isSuccess()))
         {
             LockSupport.parkNanos(CLOSE_PAUSE_NS);
         }

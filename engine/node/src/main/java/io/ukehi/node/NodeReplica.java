@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 final class NodeReplica
 {
     /** A change of the members waits for an earlier one for this multiple of the longest election timeout. */
-    private static final int CHANGE_PATIENCE = 4;
+    private static final int CHANGE_TIMEOUT_FACTOR = 4;
 
     final Replica replica;
     final ReplicaEvents events;
@@ -26,7 +26,7 @@ final class NodeReplica
     private final StageProbe probe;
     private volatile Configuration configuration;
 
-    /** Opens the links to peers and clients too, because the members of the log decide who the peers are. */
+    /** Opens the links to peers and clients too, because the configuration in the log decides who the peers are. */
     NodeReplica(final NodeContext context, final NodeParts parts)
     {
         final NodeStorage storage = parts.storage;
@@ -61,7 +61,8 @@ final class NodeReplica
             new MemberLinks(aeron, parts.errors, storage.overrides(raft), storage::forgetAddresses);
         links.onConfiguration(raft.configuration(), raft.configurationIndex());
         admin = new NodeAdmin(
-            memberId, replica, links, CHANGE_PATIENCE * context.electionTimeoutMaxNs(), parts.events, parts.clock);
+            memberId, replica, links, CHANGE_TIMEOUT_FACTOR * context.electionTimeoutMaxNs(), parts.events,
+            parts.clock);
         configuration = raft.configuration();
     }
 

@@ -9,7 +9,7 @@ import io.ukehi.internal.settings.NodeAddress;
 import java.net.InetSocketAddress;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Opens a member's security, and decides whether its agreements on keys share a TCP port with HTTP. */
+/** Opens a member's security, and decides whether its key exchanges share a TCP port with HTTP. */
 final class NodeSecurity
 {
     /** Keys are kept for processes that have ended, too. */

@@ -174,7 +174,7 @@ final class NodeStorage
             members.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)));
     }
 
-    /** Settings of the consensus rules, with what this start found and drew. */
+    /** The settings of Raft, with the values that this start has found on disk or chosen at random. */
     RaftConfig raftConfig()
     {
         final RaftConfig config = context.raftConfig();
@@ -195,17 +195,17 @@ final class NodeStorage
         AddressFile.delete(storage);
     }
 
-    /** @param isSound whether the log may be written to once more. */
-    void close(final boolean isSound)
+    /** @param isHealthy whether the node has not failed, so that the log may be written to once more. */
+    void close(final boolean isHealthy)
     {
-        CloseHelper.closeAll(errors, () -> closeLog(isSound), directory, snapshotStorage, storage);
+        CloseHelper.closeAll(errors, () -> closeLog(isHealthy), directory, snapshotStorage, storage);
     }
 
-    private void closeLog(final boolean isSound)
+    private void closeLog(final boolean isHealthy)
     {
         if (null != log)
         {
-            if (isSound)
+            if (isHealthy)
             {
                 log.close();
             }

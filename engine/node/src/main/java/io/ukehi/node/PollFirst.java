@@ -6,7 +6,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Lets a busy duty cycle poll for a moment before it sleeps. To wake a thread takes longer than a member needs for a
+ * Lets a busy duty cycle poll for a moment before it sleeps. Waking a thread takes longer than a member needs for a
  * command, and under load the next message comes soon.
  * <p>
  * It polls only while the pauses between work are short, so heartbeats alone cause no polling. It takes a break from
@@ -14,13 +14,13 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * It also polls while a command waits for the disk or for followers, because that work is sure to come. It does so only
  * if that wait is usually shorter than a millisecond, and the command closely follows the one before. Waking is a small
- * part of a longer wait, and rare commands would lose the processor too often.
+ * part of a longer wait, and rare commands would lose the CPU too often.
  * <p>
- * It yields between two polls, because the thread that it waits for may need this processor. A thread that does not
- * yield in turn, such as the JVM's compiler, then keeps the processor for milliseconds. That also causes a break,
- * because the scheduler prefers a woken thread to one that has yielded. The breaks grow while that thread stays.
+ * It yields between two polls, because the thread that it waits for may need this CPU. A thread that does not yield in
+ * turn, such as the JVM's compiler, then keeps the CPU for milliseconds. That also causes a break, because the
+ * scheduler prefers a woken thread to one that has yielded. The breaks grow while that thread stays.
  * <p>
- * One instance for one thread; times in nanoseconds.
+ * Each thread needs its own instance. Times are in nanoseconds.
  */
 final class PollFirst implements IdleStrategy
 {
@@ -30,7 +30,7 @@ final class PollFirst implements IdleStrategy
     /** Longest polling for a command, longest mean wait of such commands, and longest gap before one. */
     static final long COMMAND_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** A longer yield has lost the processor to a thread that keeps it. */
+    /** A longer yield has lost the CPU to a thread that keeps it. */
     static final long LONG_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Shortest and longest time without polling. */
@@ -46,13 +46,15 @@ final class PollFirst implements IdleStrategy
     /** Pauses include the time to wake the thread, which polling saves. So they may be longer than the polling. */
     private static final long SHORT_PAUSE_NS = 2 * POLL_NS;
 
-    /** So some fifteen short pauses start the polling, however long the node was idle before. */
+    /**
+     * The mean is capped, so that about fifteen short pauses start the polling, however long the node was idle before.
+     */
     private static final long MAX_MEAN_PAUSE_NS = 10 * POLL_NS;
 
     /** A longer command counts as this, so that one hiccup of the disk does not end the polling. */
     private static final long MAX_COMMAND_NS = 2 * COMMAND_NS;
 
-    /** The latest pause or command counts in its mean as one of so many. */
+    /** The latest pause or command has a weight of one in this many in its moving average. */
     private static final int MEAN_COUNT = 8;
 
     private final IdleStrategy sleeping;

@@ -14,7 +14,10 @@ public final class RefusedCommandException extends RuntimeException
         this.code = code;
     }
 
-    /** {@link UkehiNode#BACK_PRESSURED}, {@link UkehiNode#CLOSED} or {@link UkehiNode#TOO_LARGE}. */
+    /**
+     * The reason for the refusal: {@link UkehiNode#BACK_PRESSURED}, {@link UkehiNode#CLOSED} or
+     * {@link UkehiNode#TOO_LARGE}.
+     */
     public long code()
     {
         return code;

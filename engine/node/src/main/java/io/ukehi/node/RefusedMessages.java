@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Counts and reports the messages that the consensus rules refuse. Correct members send none, so each is an error. Each
- * reason has its own limit of reports, so that a flood of one does not hide another.
+ * Counts and reports the messages that Raft refuses. Correct members send none, so each is an error. Each reason has
+ * its own limit of reports, so that a flood of one does not hide another.
  */
 final class RefusedMessages
 {

@@ -18,8 +18,8 @@ import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
 
 /**
- * Passes on what happens in the replica: answers to clients and the embedding program, and news for operators.
- * Duty-cycle thread.
+ * Passes on what happens in the replica: answers to clients and the embedding program, and events for operators. Only
+ * the duty-cycle thread uses it.
  */
 final class ReplicaEvents extends ClientReplies
 {

@@ -34,15 +34,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A node as its HTTP endpoint shows it. It reads counters, and asks the duty cycle for values of one moment. Any
- * thread.
+ * A node as its HTTP endpoint shows it. It reads counters, and asks the duty cycle for values of one moment. Any thread
+ * may use it.
  */
 final class ServedNode implements ServedMember
 {
     private static final long REPORT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CATCH_UP_POLL_MS = 5;
-    /** Less than the endpoint gives a request. */
+    /** Shorter than the time that the HTTP endpoint allows for a request. */
     private static final long ADMIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
 
     private final NodeContext context;
@@ -61,12 +61,12 @@ final class ServedNode implements ServedMember
         /** If the node leads: whether each other member was heard within an election timeout. */
         final boolean[] isMemberHeard;
         private final CountDownLatch filled = new CountDownLatch(1);
-        /** Of the state at the applied index. */
+        /** The digest of the state at the applied index. */
         long stateDigest;
         /** Random number of the cluster, 0 if none has begun. */
         long clusterIdentity;
 
-        /** @param memberIds about which the report is. */
+        /** @param memberIds the members that the report covers. */
         Report(final int... memberIds)
         {
             this.memberIds = memberIds;
@@ -115,7 +115,7 @@ final class ServedNode implements ServedMember
      * Opens the endpoint that the settings name. The node runs without it if its port is taken: it must not fail
      * because nobody can watch it.
      *
-     * @param member   to serve: a node, or all groups.
+     * @param member   what to serve: a node, or all groups.
      * @param security null if it is off. It may have the port already.
      * @return null if there is none.
      */
@@ -249,7 +249,7 @@ final class ServedNode implements ServedMember
         return status;
     }
 
-    /** Events by their longest duration. The last number has no bound. */
+    /** The buckets of a histogram: their upper bounds and their counts. The last bucket has no bound. */
     private static Map<String, Object> valuesOf(final LatencyHistogram durations)
     {
         final List<Long> bounds = new ArrayList<>();
@@ -309,7 +309,7 @@ final class ServedNode implements ServedMember
         }
         catch (final TimeoutException ignore)
         {
-            return new Outcome(true, "under way: repeat the request to learn its outcome");
+            return new Outcome(true, "in progress: repeat the request to learn its outcome");
         }
         catch (final ExecutionException ex)
         {
@@ -360,20 +360,20 @@ final class ServedNode implements ServedMember
         final NodeAgent agent = parts.agent;
         if (null != agent)
         {
-            metrics.counters("ukehi_messages_refused", "Messages of members that break the consensus rules, by reason",
+            metrics.counters("ukehi_messages_refused", "Messages of members that Raft has refused, by reason",
                 "reason", agent.member.events.refusals.counts());
             final Configuration members = agent.member.configuration();
             metrics.gauges("ukehi_voters", "Voters of the cluster, with its identity", "identity",
                 Map.of(hex(members.identity()), (double)members.voters().length));
             metrics.histogram("ukehi_commit_duration_seconds",
-                "Time in which this leader committed commands", agent.commitTimes());
+                "Time that this leader took to commit commands", agent.commitTimes());
         }
         final SegmentedLog log = parts.storage.log;
         if (null != log)
         {
             metrics.gauge("ukehi_disk_full", "1 if there is no room for the next log file", log.isFull() ? 1 : 0);
             metrics.histogram("ukehi_force_duration_seconds",
-                "Time in which the disk made a batch of entries durable", log.fsyncTimes());
+                "Time that the disk took to fsync a batch of entries", log.fsyncTimes());
             metrics.gauge("ukehi_force_pause_seconds",
                 "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
                 log.forcePauseNs() / 1e9);
@@ -395,7 +395,7 @@ final class ServedNode implements ServedMember
         {
             metrics.gauge("ukehi_" + name + "_used_bytes", "Length of the files of " + what, space.usedLength());
             metrics.gauge("ukehi_" + name + "_free_bytes", "Free space where " + what + " is", space.freeLength());
-            metrics.gauge("ukehi_" + name + "_size_bytes", "All space where " + what + " is", space.totalLength());
+            metrics.gauge("ukehi_" + name + "_size_bytes", "Total space where " + what + " is", space.totalLength());
         }
     }
 }

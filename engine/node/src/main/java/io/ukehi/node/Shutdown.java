@@ -13,7 +13,7 @@ import org.agrona.concurrent.NanoClock;
  * Closes a node. Any number of threads may call this and wait. A separate thread releases the node's parts, so that the
  * callers can stop waiting if that is blocked:
  * <ul>
- *   <li>A callback has called {@link System#exit}. The callback never returns, and the process ends only after its
+ *   <li>A callback has called {@link System#exit}. The callback never returns, and the process exits only after its
  *   shutdown hooks. So a hook that closes the node must not wait for the callback.</li>
  *   <li>A callback blocks. The node then closes nothing that the callback may use, and {@link #close()} reports where
  *   the callback is.</li>
@@ -27,7 +27,7 @@ final class Shutdown
     /** The node to be closed. */
     public interface Target
     {
-        /** Releases the node's parts in order. Called once, by a thread that may wait for ever. */
+        /** Releases the node's parts one after another. Called once, by a thread that may wait for ever. */
         void release();
 
         /** Called again and again by the waiting threads, until everything is released. */
@@ -36,30 +36,30 @@ final class Shutdown
         /** Threads that may be running a callback of the application now. */
         Collection<Thread> callbackThreads();
 
-        /** The process ends while a callback never returns. Removes files that would otherwise stay. */
+        /** Called if the process exits while a callback never returns. Removes files that would otherwise stay. */
         void cleanUpOnExit();
     }
 
     private final String name;
     private final Target target;
     private final NanoClock clock;
-    private final long patienceNs;
+    private final long timeoutNs;
     private final AtomicReference<Thread> closer = new AtomicReference<>();
 
     /**
-     * @param name       of the node, for messages.
-     * @param patienceNs how long {@link #close()} waits for a callback.
+     * @param name      the name of the node, for messages.
+     * @param timeoutNs how long {@link #close()} waits for a callback.
      */
-    public Shutdown(final String name, final Target target, final NanoClock clock, final long patienceNs)
+    public Shutdown(final String name, final Target target, final NanoClock clock, final long timeoutNs)
     {
         this.name = name;
         this.target = target;
         this.clock = clock;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /**
-     * Returns when the node is closed, or when the process ends.
+     * Returns when the node is closed, or when the process exits.
      *
      * @throws IllegalStateException if a callback calls this, or a callback does not return.
      */
@@ -68,7 +68,7 @@ final class Shutdown
         if (target.callbackThreads().contains(Thread.currentThread()))
         {
             throw new IllegalStateException(
-                "a callback of " + name + " cannot wait for the node's end: close it with another thread");
+                "a callback of " + name + " cannot wait for the node to close: close it with another thread");
         }
         if (null == closer.get())
         {
@@ -81,7 +81,7 @@ final class Shutdown
         boolean isInterrupted = false;
         try
         {
-            final long deadlineNs = clock.nanoTime() + patienceNs;
+            final long deadlineNs = clock.nanoTime() + timeoutNs;
             long lookNs = clock.nanoTime() + LOOK_INTERVAL_NS;
             while (Thread.State.TERMINATED != closer.get().getState())
             {
@@ -98,7 +98,7 @@ final class Shutdown
                         target.cleanUpOnExit();
                         return;
                     }
-                    checkPatience(threads, deadlineNs);
+                    checkTimeout(threads, deadlineNs);
                 }
             }
         }
@@ -116,14 +116,14 @@ final class Shutdown
         return Stream.of(thread.getStackTrace()).anyMatch(frame -> "java.lang.Shutdown".equals(frame.getClassName()));
     }
 
-    private void checkPatience(final Collection<Thread> threads, final long deadlineNs)
+    private void checkTimeout(final Collection<Thread> threads, final long deadlineNs)
     {
         if (clock.nanoTime() - deadlineNs > 0 && !threads.isEmpty())
         {
             final Thread thread = new ArrayList<>(threads).getFirst();
             throw new IllegalStateException(name + " is not closed yet: a callback has not returned within " +
-                TimeUnit.NANOSECONDS.toMillis(patienceNs) + " ms. The thread " + thread.getName() + " is at " +
-                placeOf(thread) + ". The node ends when that returns: call close() again to wait for it");
+                TimeUnit.NANOSECONDS.toMillis(timeoutNs) + " ms. The thread " + thread.getName() + " is at " +
+                placeOf(thread) + ". The node closes when that returns: call close() again to wait for it");
         }
     }
 

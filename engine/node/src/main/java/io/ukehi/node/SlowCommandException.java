@@ -1,8 +1,8 @@
 package io.ukehi.node;
 
 /**
- * Passed to the error handler: the state machine took longer for a command than an election timeout. The state is
- * correct, and the node continues.
+ * Says that the state machine took longer than an election timeout to apply a command. The node passes it to the error
+ * handler. The state is correct, and the node continues.
  */
 public final class SlowCommandException extends RuntimeException
 {
@@ -16,7 +16,7 @@ public final class SlowCommandException extends RuntimeException
         this.index = index;
     }
 
-    /** Of the command in the log. */
+    /** The index of the slow command in the log. */
     public long index()
     {
         return index;

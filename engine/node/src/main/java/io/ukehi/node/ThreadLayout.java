@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a node's duty cycle uses the processors. Where the user has set nothing, their number decides. A duty cycle that
- * {@link PollFirst polls} takes a whole processor under load. So it polls only if one remains for the flushers and the
- * JVM, after one for each group and one for the media driver of several groups.
+ * How a node's duty cycle uses the CPUs. If the user has set no idle strategy, the number of CPUs decides. A duty cycle
+ * that {@link PollFirst polls} takes a whole CPU under load. So it polls only if there is one CPU for each group, one
+ * for the media driver if there are several groups, and one more for the flushers and the JVM.
  *
  * @param isWaiting whether the duty cycle sleeps until there is work.
  * @param isPolling whether it polls for a moment before that.
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
 {
-    /** The processors that this process may use all the time. */
+    /** The number of CPUs that this process may use all the time. */
     static int wholeCpus()
     {
         return wholeCpus(
@@ -84,11 +84,11 @@ record ThreadLayout(boolean isWaiting, boolean isPolling, String text)
         }
     }
 
-    /** @param cpus that this process may use. */
+    /** @param cpus the number of CPUs that this process may use. */
     static ThreadLayout choose(final NodeContext context, final int cpus)
     {
         final String has = "member " + context.memberId() + " has " + cpus +
-            (1 == cpus ? " processor: " : " processors: ");
+            (1 == cpus ? " CPU: " : " CPUs: ");
         final NodeContext.Idle idle = context.idleStrategyName();
         final boolean isDriverInvoked = DriverMode.INVOKER == context.driverMode();
         if (context.useAgentInvoker())

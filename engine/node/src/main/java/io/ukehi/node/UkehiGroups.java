@@ -28,7 +28,7 @@ import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * A member with several groups. Each group is a cluster of its own, with its own log, state machine and thread, so the
- * groups use as many processors as there are. They share the member's two ports and one media driver.
+ * groups use several CPUs. They share the member's two ports and one media driver.
  * <pre>{@code
  * try (UkehiGroups groups = UkehiGroups.launch(id -> new NodeContext()
  *     .groups(4)
@@ -40,7 +40,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * is fixed when a data directory is first used. With one group this is the same as {@link UkehiNode}.
  * <p>
  * Each group elects its own leader. Group 0 prefers the first voter, group 1 the second, and so on in a circle,
- * so that each machine leads its share; {@code ukehi.leader.priority} comes first.
+ * so that each machine leads its share; {@code ukehi.leader.priority} takes precedence.
  * <p>
  * If a group fails, the others go on. The program learns of it as with one node: from its error handler, from
  * {@link #failure()}, and from the member's health over HTTP. Any thread may call all methods.
@@ -50,7 +50,7 @@ public final class UkehiGroups implements AutoCloseable
     private final UkehiNode[] nodes;
     private final NodeParts[] parts;
     private final ErrorLog errors;
-    /** Of the directory that holds those of the groups; null with one group. */
+    /** The lock on the directory that contains the groups' directories; null with one group. */
     private FileStorage storage;
     private SharedDriver driver;
     private DriverSecurity security;
@@ -64,13 +64,15 @@ public final class UkehiGroups implements AutoCloseable
     }
 
     /**
-     * Launches all groups of this member at the same time. Returns as {@link UkehiNode#launch} does.
+     * Launches all groups of this member at the same time. Like {@link UkehiNode#launch}, it returns before the groups
+     * have replayed their logs or found their leaders.
      *
-     * @param contextOf makes the settings of a group from its id: 0 and up, less than {@link NodeContext#groups()}.
-     *                  Only the state machine, listeners and what concerns a single group may differ. This method sets
-     *                  the group's id, and gives it the directory {@code group-ID} within the data directory.
-     * @return the running groups; to be closed.
-     * @throws ConfigurationException        that names all wrong settings.
+     * @param contextOf returns the settings for a group's id, which is at least 0 and less than
+     *                  {@link NodeContext#groups()}. Only the state machine, the listeners and settings that concern a
+     *                  single group may differ between groups. This method sets the group's id, and gives the group the
+     *                  directory {@code group-ID} within the data directory.
+     * @return the running groups, which the caller must close.
+     * @throws ConfigurationException        if settings are wrong. It names all of them.
      * @throws io.ukehi.log.StorageException as with {@link UkehiNode#launch}, and if the data directory has another
      *                                       number of groups, or lacks the directory of one.
      * @throws LaunchException               if a port is in use or the media driver cannot be reached.
@@ -147,7 +149,7 @@ public final class UkehiGroups implements AutoCloseable
         atOnce(id -> nodes[id] = new UkehiNode(contexts[id], parts[id].launch()));
     }
 
-    /** A group without its data would begin anew, while the other groups make the member look whole. */
+    /** A group without its data would start empty, while the other groups would make the member look complete. */
     private static void checkDirectory(final NodeContext context)
     {
         final Path directory = Path.of(context.dataDirectoryName());
@@ -190,14 +192,14 @@ public final class UkehiGroups implements AutoCloseable
     /**
      * The node of a group.
      *
-     * @param id 0 and up, less than {@link #count()}.
+     * @param id the group's id: at least 0, and less than {@link #count()}.
      */
     public UkehiNode group(final int id)
     {
         return nodes[id];
     }
 
-    /** The error that stopped a group; null while all run, and after an orderly {@link #close()}. */
+    /** The error that stopped a group; null while all groups run, and after they were closed cleanly. */
     public Throwable failure()
     {
         for (final UkehiNode node : nodes)
@@ -213,7 +215,7 @@ public final class UkehiGroups implements AutoCloseable
     /**
      * Closes all groups at the same time, each as {@link UkehiNode#close()} does. Idempotent.
      *
-     * @throws IllegalStateException as {@link UkehiNode#close()} does. The other groups are closed then.
+     * @throws IllegalStateException as {@link UkehiNode#close()} does. The other groups are then closed all the same.
      */
     @Override
     public void close()
@@ -227,7 +229,7 @@ public final class UkehiGroups implements AutoCloseable
         {
             if (part.callbackThreads().contains(Thread.currentThread()))
             {
-                // It says why this cannot be.
+                // This throws, because a callback cannot wait for its own node to close.
                 part.close();
             }
         }

@@ -109,7 +109,7 @@ final class CounterLoad implements AutoCloseable
         return longestGapNs.getAndSet(0) / 1e6;
     }
 
-    /** Sends no more, and waits for what is under way. */
+    /** Sends no more, and waits for what is in flight. */
     @Override
     public void close()
     {

@@ -352,12 +352,12 @@ class EmbeddedCommandsTest
     {
         commands.doTimeouts(true, 0);
         final CompletableFuture<CommandResult> orphan = commands.submit(command, 0, 1);
-        commands.doTimeouts(true, 2 * EmbeddedCommands.PATIENCE_NS);
-        commands.doTimeouts(false, 2 * EmbeddedCommands.PATIENCE_NS);
-        commands.doTimeouts(false, 3 * EmbeddedCommands.PATIENCE_NS - 1);
+        commands.doTimeouts(true, 2 * EmbeddedCommands.OUTCOME_TIMEOUT_NS);
+        commands.doTimeouts(false, 2 * EmbeddedCommands.OUTCOME_TIMEOUT_NS);
+        commands.doTimeouts(false, 3 * EmbeddedCommands.OUTCOME_TIMEOUT_NS - 1);
         assertFalse(orphan.isDone());
         final CompletableFuture<CommandResult> later = commands.submit(command, 0, 1);
-        commands.doTimeouts(false, 3 * EmbeddedCommands.PATIENCE_NS);
+        commands.doTimeouts(false, 3 * EmbeddedCommands.OUTCOME_TIMEOUT_NS);
         assertEquals(CommandOutcome.UNKNOWN, orphan.getNow(null).outcome());
 
         commands.poll(this::commitAll, 10);

@@ -28,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A program with one member in it, which does something to that member once, from one of its callbacks or from
- * elsewhere: in this process, or as a process of its own, which ends with {@link #EXIT_CODE} if it does that itself.
+ * elsewhere: in this process, or as a process of its own, which exits with {@link #EXIT_CODE} if it does that itself.
  */
 final class Embedder implements StateMachine, AutoCloseable
 {

@@ -128,7 +128,7 @@ class EmbedderTest
         {
             assertTrue(process.waitFor(30, TimeUnit.SECONDS), () -> "it hangs: " + read(output));
             assertEquals(Embedder.EXIT_CODE, process.exitValue(), () -> read(output));
-            // A program that ends within the launch has no node to close.
+            // A program that exits within the launch has no node to close.
             assertTrue(place.isInLaunch() || !Files.exists(Embedder.aeronDirectory(directory)),
                 "it leaves no files in shared memory");
         }

@@ -131,7 +131,7 @@ final class Intruder implements AutoCloseable
         return copy;
     }
 
-    /** Sound, of terms that would matter if anybody believed it. */
+    /** Valid, of terms that would matter if anybody believed it. */
     byte[] peerMessage(final long clusterId, final int groupId, final int fromId, final int toId)
     {
         final Keeper keeper = new Keeper();
@@ -149,7 +149,7 @@ final class Intruder implements AutoCloseable
         return keeper.message;
     }
 
-    /** Sound, of a session that nobody has, or with a channel to answer on that no client may choose. */
+    /** Valid, of a session that nobody has, or with a channel to answer on that no client may choose. */
     private byte[] clientMessage(final long clusterId, final int groupId)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class ShutdownTest
 {
-    private static final long PATIENCE_NS = 100_000_000;
+    private static final long TIMEOUT_NS = 100_000_000;
 
     private final CountDownLatch callback = new CountDownLatch(1);
     private final AtomicInteger count = new AtomicInteger();
@@ -45,7 +45,7 @@ class ShutdownTest
         {
             throw new AssertionError("the process goes on");
         }
-    }, SystemNanoClock.INSTANCE, PATIENCE_NS);
+    }, SystemNanoClock.INSTANCE, TIMEOUT_NS);
 
     private void block()
     {

@@ -112,7 +112,7 @@ class ThreadLayoutTest
         final ThreadLayout layout = ThreadLayout.choose(new NodeContext().groups(groups), cpus);
         assertTrue(layout.isWaiting());
         assertEquals(isPolling, layout.isPolling());
-        assertTrue(layout.text().contains(cpus + " processor"), layout.text());
+        assertTrue(layout.text().contains(cpus + " CPU"), layout.text());
     }
 
     @ParameterizedTest

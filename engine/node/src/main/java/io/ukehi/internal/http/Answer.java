@@ -6,11 +6,11 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An answer to a request. It is closed after it was sent, or could not be.
+ * An answer to an HTTP request. It is closed after it was sent, or could not be sent.
  *
- * @param code   of HTTP.
- * @param type   of the content.
- * @param length of the content in bytes.
+ * @param code   the HTTP status code.
+ * @param type   the content type.
+ * @param length the length of the content in bytes.
  * @param body   writes the content.
  */
 record Answer(int code, String type, long length, Body body) implements Closeable

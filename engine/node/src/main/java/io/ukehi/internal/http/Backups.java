@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  * Sends backups: {@code POST /admin/backup?index=N}. As long as there is no snapshot at the index, the code is 202, and
  * the client repeats the request with the index that it was told.
  * <p>
- * One at a time, since a snapshot that is being sent stays on the disk.
+ * A member sends one backup at a time, since a snapshot that is being sent stays on the disk.
  */
 final class Backups
 {
@@ -34,7 +34,7 @@ final class Backups
         final String index = parameters.getOrDefault("index", "0");
         if (!index.matches("[0-9]{1,18}"))
         {
-            return Answer.text(Answer.BAD_REQUEST, "index must be that of an entry");
+            return Answer.text(Answer.BAD_REQUEST, "index must be the index of a log entry");
         }
         if (!isSending.compareAndSet(false, true))
         {
@@ -66,7 +66,10 @@ final class Backups
             new Answer(Answer.OK, "application/octet-stream", backup.length(), new Content(backup));
     }
 
-    /** Is sent no faster than the member allows, so that the disk and the network stay free for the log. */
+    /**
+     * The body of a backup. It is sent no faster than the member allows, so that the disk and the network stay free for
+     * the log.
+     */
     private final class Content implements Answer.Body
     {
         private final InputStream content;

@@ -11,9 +11,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 /**
  * The space of a directory and its file system, in bytes.
  *
- * @param usedLength  length of the directory's files.
- * @param freeLength  that this process may still use.
- * @param totalLength of the file system.
+ * @param usedLength  the length of the directory's files.
+ * @param freeLength  the space that this process may still use.
+ * @param totalLength the size of the file system.
  */
 public record DirectorySpace(long usedLength, long freeLength, long totalLength)
 {

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which requests the endpoint accepts. It keeps out pages from elsewhere that run in an operator's browser.
+ * Decides which requests the endpoint accepts. It keeps out pages from other origins that run in an operator's browser.
  *
- * @param token   that operators' requests must have; null to refuse them all.
- * @param proxies host names under which proxies offer the endpoint, in small letters.
+ * @param token   the token that operators' requests must have; null to refuse them all.
+ * @param proxies the host names under which proxies offer the endpoint, in lower case.
  */
 public record HttpAccess(String token, Set<String> proxies)
 {

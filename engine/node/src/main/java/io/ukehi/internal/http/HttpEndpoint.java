@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>
  * A thread reads a request, answers it and writes the answer. An interrupt closes its connection, so it cannot spend
  * more than {@link #MAX_REQUEST_NS} on a client that sends or reads slowly, or on each part of a backup. Above
- * {@link TcpLimits#answers} at a time, the server closes the connection. Unfinished requests do not count, so that
- * they cannot keep out a health check. Above {@link TcpLimits#connections} of them, or when the machine gives no
+ * {@link TcpLimits#answers} answers at a time, the server closes the connection. Unfinished requests do not count, so
+ * that they cannot keep out a health check. Above {@link TcpLimits#connections} of them, or when the machine gives no
  * further thread, the server closes the oldest.
  * <p>
  * The JDK's server keeps silent connections for 30 s, and either takes any number of them or refuses the newest. So it
@@ -174,7 +174,7 @@ public final class HttpEndpoint implements AutoCloseable
         }
         catch (final RejectedExecutionException | OutOfMemoryError ignore)
         {
-            // No thread is to be had, so the request's own asks the other member.
+            // No thread is available, so the request's own thread asks the other member.
             task.run();
         }
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes maps, lists, texts, numbers, truth values and null as JSON (RFC 8259). */
+/** Writes maps, lists, strings, numbers, booleans and null as JSON (RFC 8259). */
 public final class Json
 {
     private static final int DELETE = 0x7F;

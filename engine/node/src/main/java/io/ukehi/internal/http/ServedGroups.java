@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A member with several groups. It is healthy if all groups are. What concerns one group is that of the first; each
- * group has its own answers below {@code /groups/ID/}.
+ * A member with several groups. It is healthy if all groups are. Where an answer concerns a single group, it is that of
+ * the first group. Each group has its own answers below {@code /groups/ID/}.
  */
 public record ServedGroups(List<ServedMember> groups) implements ServedMember
 {
     /** Begins the paths of a group; its id follows. */
     static final String PATH = "/groups/";
 
-    /** A path is that of no group. */
+    /** Stands for a path that belongs to no group. */
     static final int NONE = -1;
 
     /** The group in a path, {@link #NONE} if there is none. */

@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Asks a member for its status over HTTP, with one short request. A class of the JDK would take several times as long
- * to load as the answer takes.
+ * Asks a member for its status over HTTP, with one short request. An HTTP client of the JDK would take several times as
+ * long to load as the answer takes.
  */
 public final class StatusRequest
 {

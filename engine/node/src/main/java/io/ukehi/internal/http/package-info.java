@@ -1,2 +1,5 @@
-/** The HTTP endpoint of a member: requests, limits and formats. It knows the member only through a port. */
+/**
+ * The HTTP endpoint of a member: requests, limits and formats. It knows the member only through the interface
+ * {@code ServedMember}.
+ */
 package io.ukehi.internal.http;

@@ -17,20 +17,23 @@ import org.agrona.DirectBuffer;
 
 /**
  * Tells clients what happens in the replica: who leads, and how their commands, queries and sessions have ended. A node
- * and the simulator each extend it with what else they must know. Duty-cycle thread.
+ * and the simulator each extend it with what else they must know. Only the duty-cycle thread uses it.
  */
 public abstract class ClientReplies implements ReplicaListener
 {
     private final Supplier<ClientFrontend> frontend;
     private Role role = Role.FOLLOWER;
 
-    /** @param frontend gives the present one, which is another after the media driver was replaced. */
+    /** @param frontend supplies the current frontend, which is a new object after the media driver was replaced. */
     public ClientReplies(final Supplier<ClientFrontend> frontend)
     {
         this.frontend = frontend;
     }
 
-    /** The replica that calls this listener. The constructor cannot take it, because the replica's takes this. */
+    /**
+     * The replica that calls this listener. The constructor cannot take it, because the replica's constructor takes
+     * this listener.
+     */
     protected abstract Replica replica();
 
     @Override

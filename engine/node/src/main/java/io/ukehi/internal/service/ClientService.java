@@ -66,8 +66,8 @@ public final class ClientService implements ClientHandler
     private long countedNs;
 
     /**
-     * @param frontend gives the present one, which is another after the media driver was replaced.
-     * @param pool    lends the heap for long commands and messages that subscribers get.
+     * @param frontend supplies the current frontend, which is a new object after the media driver was replaced.
+     * @param pool     lends the heap for long commands and messages that subscribers get.
      */
     public ClientService(
         final Replica replica,
@@ -88,7 +88,7 @@ public final class ClientService implements ClientHandler
             .source(SourceKind.PUSH, new PushSource(replica));
     }
 
-    /** Tells the gateway what clients must know of the cluster, and reads their messages. Returns work done. */
+    /** Tells the frontend what clients must know of the cluster, and reads their messages. Returns work done. */
     public int poll(final long nowNs)
     {
         final Raft raft = replica.raft();
@@ -127,7 +127,7 @@ public final class ClientService implements ClientHandler
         return refusedCount;
     }
 
-    /** What a member is besides recovering or stopped. */
+    /** The role of a member that is neither recovering nor stopped. */
     public static NodeRole roleOf(final Raft raft)
     {
         return switch (raft.role())

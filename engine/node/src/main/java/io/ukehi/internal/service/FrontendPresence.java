@@ -4,7 +4,7 @@ import io.ukehi.internal.replica.ClientPresence;
 import io.ukehi.internal.transport.ClientFrontend;
 import java.util.function.Supplier;
 
-/** Asks the gateway, which is opened after the replica, about its clients. */
+/** Asks the frontend, which is opened after the replica, about its clients. */
 record FrontendPresence(Supplier<ClientFrontend> frontend) implements ClientPresence
 {
     @Override

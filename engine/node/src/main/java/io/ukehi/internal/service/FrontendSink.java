@@ -7,7 +7,7 @@ import io.ukehi.internal.transport.ClientFrontend;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
-/** Sends streams through the node's present gateway. Duty-cycle thread. */
+/** Sends streams through the node's current frontend. Only the duty-cycle thread uses it. */
 final class FrontendSink implements StreamSink
 {
     private final Supplier<ClientFrontend> frontend;

@@ -18,15 +18,15 @@ import org.agrona.DirectBuffer;
  *    bulk    (11)  ----                            ---&gt;  bulk    (11)  polled next, with a limit of its own
  *                                                         snapshot(12)  polled last, likewise
  * </pre>
- * Snapshots share the stream of entries, whose long terms allow a long window. A peer that needs a snapshot gets no
- * entries meanwhile. Only older versions send on the third stream.
+ * Snapshots share the stream of entries, whose long term buffers allow a long window. A peer that needs a snapshot gets
+ * no entries meanwhile. Only older versions send on the third stream.
  * <p>
  * <b>Nothing here blocks.</b> {@link #doWork(long)} opens publications and subscriptions, and opens a lost one again,
  * at most once a second. Each peer has its own buffers and windows, so a slow, dead or wrongly addressed one does not
  * affect the others. Errors are passed to the {@link PeerLinkListener}, and never end the node.
  * <p>
  * <b>Lengths.</b> Aeron accepts messages up to an eighth of a term buffer, at most 16 MiB. This class refuses a longer
- * one as if the peer were not connected, and opens the stream again with longer terms.
+ * one as if the peer were not connected, and opens the stream again with longer term buffers.
  * <p>
  * <b>Changes of members.</b> {@link #members} sets the members to link to; a link whose address has not changed stays
  * open. A node that is no member but introduces itself ({@link Introductions}) is a guest and gets a link as long as it
@@ -95,7 +95,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
 
     /**
      * Sets the receiver, before the first {@link #poll(int)}. It is no argument of the constructor because it usually
-     * needs this link itself, through the rules and the {@link PeerPublisher}.
+     * needs this link itself, through Raft and the {@link PeerPublisher}.
      *
      * @param handler of complete messages: a {@link PeerAdapter}. {@link #poll(int)} throws its exceptions.
      * @return this.
@@ -151,7 +151,7 @@ public final class AeronPeers implements PeerLink, AutoCloseable
     /**
      * A node has introduced itself. If it is no member it becomes a guest, or stays one.
      *
-     * @param isHeard whether the rules accept it as the process of its member.
+     * @param isHeard whether Raft accepts it as the process of its member.
      */
     public void onIntroduction(final int fromId, final Introduction introduction, final boolean isHeard)
     {

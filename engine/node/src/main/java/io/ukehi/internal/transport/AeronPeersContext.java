@@ -8,13 +8,14 @@ import java.util.Locale;
 import org.agrona.BitUtil;
 
 /**
- * The channels and streams of {@link AeronPeers}. Lengths are in bytes. They arrive checked.
+ * The channels and streams of {@link AeronPeers}. Lengths are in bytes. The caller has checked the values.
  *
- * @param endpoint       where this node listens. It may differ from the address that other members use, as with {@code
- *                       0.0.0.0}.
+ * @param endpoint       where this node listens. It may differ from the address that other members use, as with
+ *                       {@code 0.0.0.0}.
  * @param streamGroup    the group whose streams these are; 0 if no other group shares the ports.
- * @param bulkTermLength a power of two, 64 KiB to 1 GiB; an eighth of it is the longest append. Each bulk publication,
- *                       and each image of one, is three such terms of shared memory (sparse until used).
+ * @param bulkTermLength the length of a term buffer for entries: a power of two, 64 KiB to 1 GiB; an eighth of it is
+ *                       the longest append. Each bulk publication, and each image of one, takes three such term buffers
+ *                       in shared memory (sparse until used).
  */
 public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulkTermLength)
 {
@@ -30,10 +31,10 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
     /** Control messages have about a hundred bytes, so this holds more than 2,000 of them. */
     public static final int CONTROL_TERM_LENGTH = 256 * 1024;
 
-    /** Aeron's longest message in bytes, for any term length. */
+    /** Aeron's longest message in bytes, for any length of a term buffer. */
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-    /** Of older versions. */
+    /** The length of a term buffer on the snapshot stream of older versions. */
     private static final int SNAPSHOT_TERM_LENGTH = 1024 * 1024;
 
     private static final int SNAPSHOT_ASSEMBLY_LENGTH = 40 * 1024;
@@ -45,13 +46,13 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
 
     private static final int CONTROL_ASSEMBLY_LENGTH = 4 * 1024;
 
-    /** The term length that a message of at most {@link #MAX_MESSAGE_LENGTH} needs. */
+    /** The length of a term buffer that a message of at most {@link #MAX_MESSAGE_LENGTH} needs. */
     public static int termLengthFor(final int messageLength)
     {
         return BitUtil.findNextPositivePowerOfTwo(Math.multiplyExact(MESSAGES_PER_TERM, messageLength));
     }
 
-    /** Greatest length of the streams to and from one peer in shared memory: three terms each. */
+    /** Greatest length of the streams to and from one peer in shared memory: three term buffers each. */
     public long lengthPerPeer()
     {
         return 3 * (2 * ((long)CONTROL_TERM_LENGTH + bulkTermLength) + SNAPSHOT_TERM_LENGTH);
@@ -85,7 +86,7 @@ public record AeronPeersContext(PeerEndpoint endpoint, int streamGroup, int bulk
             .build();
     }
 
-    /** The channel for a publication with terms that are long enough for a message. */
+    /** The channel for a publication with term buffers that are long enough for a message. */
     static String withTermsFor(final String channel, final int messageLength)
     {
         final ChannelUri uri = ChannelUri.parse(channel);

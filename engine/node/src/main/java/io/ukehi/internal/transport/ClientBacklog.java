@@ -9,13 +9,14 @@ import java.util.function.ToIntFunction;
 import org.agrona.DirectBuffer;
 
 /**
- * What a member owes a client whose connection was full. It holds no reply and no answer. Replies stay in their
- * session, and a query is answered only when there is room, so a slow client costs the member little.
+ * Records what a member owes a client whose connection was full. It does not hold the bytes of replies or answers.
+ * Replies stay in their session, and a query is answered only when there is room, so a slow client costs the member
+ * little.
  */
 final class ClientBacklog
 {
     /** A query that has been held for so long is refused. */
-    static final long PATIENCE_NS = 10_000_000_000L;
+    static final long HOLD_TIMEOUT_NS = 10_000_000_000L;
     /** Each client may have one query of this length held, however much of the shared room others have taken. */
     private static final int OWN_QUERY_LENGTH = 512;
 
@@ -145,7 +146,7 @@ final class ClientBacklog
         removedId = next.correlationId;
         removedSinceNs = next.sinceNs;
         // Otherwise a client that asks for more than it can read would get only answers that it has given up.
-        return null == next.query || room.nowNs - next.sinceNs < PATIENCE_NS ?
+        return null == next.query || room.nowNs - next.sinceNs < HOLD_TIMEOUT_NS ?
             next : new Query(next.correlationId, null, null, QueryCode.REJECTED_BACK_PRESSURED, next.sinceNs);
     }
 

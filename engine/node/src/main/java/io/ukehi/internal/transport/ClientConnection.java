@@ -138,7 +138,9 @@ final class ClientConnection
         return workCount;
     }
 
-    /** A client that gets much sends no KeepAlive. It shows that it lives by making room in a full connection. */
+    /**
+     * A client that receives much sends no KeepAlive. It shows that it is alive by making room in a full connection.
+     */
     void onTick()
     {
         final MessageSender sender = outbox.sender();
@@ -149,7 +151,7 @@ final class ClientConnection
         wasFull = false;
     }
 
-    /** Ticks without a sign of life. */
+    /** Ticks since the client last showed that it is alive, by a message or by reading. */
     int silentTicks()
     {
         return silentTicks;

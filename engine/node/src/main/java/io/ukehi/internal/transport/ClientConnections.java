@@ -289,7 +289,7 @@ final class ClientConnections implements AutoCloseable
         if (all.size() >= placesFor(identity) || halfOpen >= config.halfOpenLimit)
         {
             final ClientConnection overdue = overdueHalfOpen();
-            Invariant.check(null != overdue, "who has no place is refused", all.size());
+            Invariant.check(null != overdue, "a client without a place is refused", all.size());
             halfOpenCount++;
             overdue.egress().abandon();
             remove(overdue);
@@ -365,7 +365,7 @@ final class ClientConnections implements AutoCloseable
         return pool.doWork(now) + doStreams() + doBusy(handler) + doTick();
     }
 
-    /** Lets streams grow and shrink. Shows clients that the member lives, if their own KeepAlives have to wait. */
+    /** Lets streams grow and shrink. Shows clients that the member is alive, if their own KeepAlives have to wait. */
     private int doStreams()
     {
         if (Math.abs(nowNs - streamsTickedNs) < config.terms.tickNs())

@@ -19,16 +19,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A node's side of the connections to clients, which it reaches through a {@link FrontendPort}.
  * <p>
  * All methods except the constructor belong to the duty-cycle thread, and none blocks. A slow client does not affect
- * others: its {@link ClientOutbox} holds back what it has no room for. The {@link ClientDispatcher} takes what
- * clients send. Commands and replies allocate nothing; connecting does.
+ * others: its {@link ClientOutbox} holds back what it has no room for. The {@link ClientDispatcher} takes what clients
+ * send. Commands and replies allocate nothing; connecting does.
  * <p>
- * {@link #poll} throws exceptions of a {@link ClientHandler} after the polling has ended in order; otherwise Aeron
- * would pass them to its error handler and continue. The message counts as handled.
+ * {@link #poll} throws exceptions of a {@link ClientHandler} after the polling has ended cleanly; otherwise Aeron would
+ * pass them to its error handler and continue. The message counts as handled.
  */
 public final class ClientFrontend implements AutoCloseable
 {
     static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
-    private static final long MIN_PATIENCE_NS = 10_000_000_000L;
+    private static final long MIN_ASSEMBLY_TIMEOUT_NS = 10_000_000_000L;
 
     private final ClientFrontendConfig config;
     private final ClientMessageEncoder encoder;
@@ -50,7 +50,7 @@ public final class ClientFrontend implements AutoCloseable
     /**
      * Serves the clients of a port.
      *
-     * @param port     closed with this gateway.
+     * @param port     the network below this frontend, which closes it.
      * @param config   settings.
      * @param drops    counts dropped messages.
      * @param security of the node's driver, which tells who has sent a message; null for none.
@@ -76,7 +76,7 @@ public final class ClientFrontend implements AutoCloseable
     private MessageAssembler newAssembler()
     {
         return new MessageAssembler(dispatcher, port::hasImage, config.requestPool, config.maxRequestLength(),
-            Math.max(MIN_PATIENCE_NS, config.sessionTimeoutNs));
+            Math.max(MIN_ASSEMBLY_TIMEOUT_NS, config.sessionTimeoutNs));
     }
 
     /**
@@ -107,7 +107,7 @@ public final class ClientFrontend implements AutoCloseable
 
     /**
      * Replies to a command with the next {@link #doWork}, which sends all replies of a cycle in as few messages as
-     * possible. If the connection is full, the gateway later fetches the reply by {@link ClientHandler#keptReply}.
+     * possible. If the connection is full, the frontend later fetches the reply by {@link ClientHandler#keptReply}.
      *
      * @param clientId      that sent the command.
      * @param correlationId of the command.
@@ -356,14 +356,14 @@ public final class ClientFrontend implements AutoCloseable
      * Sets the cluster of this node, and which clients it serves before a cluster has begun. Tells every client if that
      * has changed; cheap if it has not.
      * <p>
-     * This prevents a false beginning. A member may have lost its disk and restart with a list of itself alone while
-     * the members with the data are down. The first client's write would then begin a new cluster. But the client's
-     * settings name the other members.
+     * This prevents a second cluster from beginning by mistake. A member may have lost its disk and restart with a list
+     * of itself alone while the members with the data are down. The first client's write would then begin a new
+     * cluster. But the client's settings name the other members.
      *
-     * @param clusterIdentity drawn when the cluster began; 0 if none has begun here.
-     * @param membersToBegin  number of members that would begin a cluster here. A client that names more gets {@link
-     *                        ConnectCode#NOT_BEGUN}, and its requests do not reach the node. 0, the default, serves all
-     *                        clients.
+     * @param clusterIdentity the number that was chosen at random when the cluster began; 0 if none has begun here.
+     * @param membersToBegin  number of members that would begin a cluster here. A client that names more gets
+     *                        {@link ConnectCode#NOT_BEGUN}, and its requests do not reach the node. 0, the default,
+     *                        serves all clients.
      */
     public void onCluster(final long clusterIdentity, final int membersToBegin)
     {

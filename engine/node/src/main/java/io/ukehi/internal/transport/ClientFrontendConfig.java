@@ -7,7 +7,7 @@ import io.ukehi.internal.connection.TermLengths;
 import org.agrona.BitUtil;
 
 /**
- * Settings of a {@link ClientFrontend}. Lengths are in bytes, times in nanoseconds. They arrive checked.
+ * Settings of a {@link ClientFrontend}. Lengths are in bytes, times in nanoseconds. The caller has checked the values.
  */
 public final class ClientFrontendConfig
 {
@@ -56,7 +56,7 @@ public final class ClientFrontendConfig
     /** Tells before each new publication to a client whether the process has room for it. */
     public StreamRoom room = (termLength, need) -> true;
 
-    /** Of the publications to clients that take messages in parts. */
+    /** The lengths of the term buffers of publications to clients that take messages in parts. */
     public TermLengths terms = TermLengths.DEFAULT;
 
     /** Longest command: the user's bytes without the record's header. */
@@ -64,7 +64,9 @@ public final class ClientFrontendConfig
     /** Longest reply of the state machine. */
     public int maxReplyLength = 1024 * 1024;
 
-    /** Lend the heap for long messages from clients, and to them. They outlive a gateway that is opened again. */
+    /**
+     * These pools lend the heap for long messages from and to clients. They outlive a frontend that is opened again.
+     */
     public BufferPool requestPool = new BufferPool(Long.MAX_VALUE);
     public BufferPool replyPool = new BufferPool(Long.MAX_VALUE);
 
@@ -75,7 +77,10 @@ public final class ClientFrontendConfig
         this.nodeId = nodeId;
     }
 
-    /** Term length of a new publication to a client. One that takes no parts needs room for eight longest replies. */
+    /**
+     * The length of a term buffer of a new publication to a client. A client that takes no messages in parts needs room
+     * for eight of the longest replies.
+     */
     public int responseTermLength(final boolean takesParts)
     {
         return takesParts ? terms.least() : BitUtil.findNextPositivePowerOfTwo(

@@ -23,8 +23,8 @@ public interface ClientHandler
     /**
      * Handles a command that is no longer than the configured maximum.
      *
-     * @return null if it was accepted: its reply comes through {@link ClientFrontend#reply}, now or later; {@link
-     *         #COMMAND_LATER}; or the code with which the gateway answers at once.
+     * @return null if it was accepted: its reply comes through {@link ClientFrontend#reply}, now or later;
+     *         {@link #COMMAND_LATER}; or the code with which the frontend answers at once.
      */
     ReplyCode onCommand(ClientRequest command);
 
@@ -32,7 +32,7 @@ public interface ClientHandler
      * Handles a query. The answer goes through {@link ClientFrontend#queryReply}, now or later.
      *
      * @return {@link QueryCode#ANSWERED} if the query was accepted; {@link QueryCode#REJECTED_BACK_PRESSURED} if a
-     *         later cycle is to offer it again; or the code with which the gateway answers at once.
+     *         later cycle is to offer it again; or the code with which the frontend answers at once.
      */
     QueryCode onQuery(ClientRequest query);
 
@@ -59,11 +59,10 @@ public interface ClientHandler
     }
 
     /**
-     * A client requests a session. The answer goes through {@link ClientFrontend#sessionOpened}, now or
-     * later.
+     * A client requests a session. The answer goes through {@link ClientFrontend#sessionOpened}, now or later.
      *
      * @param identity from the client's certificate; null if it has none.
-     * @return null if the request was accepted, {@link #SESSION_LATER}, or the code with which the gateway answers at
+     * @return null if the request was accepted, {@link #SESSION_LATER}, or the code with which the frontend answers at
      *         once.
      */
     default ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)

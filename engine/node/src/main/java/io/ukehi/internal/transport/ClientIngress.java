@@ -74,7 +74,10 @@ final class ClientIngress implements AutoCloseable
         return count;
     }
 
-    /** Frames that overlap can make any bytes a header, and Aeron throws when such a one leads out of the term. */
+    /**
+     * Overlapping frames can turn any bytes into a header. Aeron throws if such a header points outside the term
+     * buffer.
+     */
     private int pollImage(final int limit)
     {
         try

@@ -50,7 +50,7 @@ public final class ClientRequest
         /** The end of the connection and of the session. */
         CLOSE,
 
-        /** Only shows that the client lives. */
+        /** Only shows that the client is alive. */
         KEEP_ALIVE
     }
 
@@ -70,7 +70,7 @@ public final class ClientRequest
     public long maxLagNs;
     /** What the client subscribes to; null if this node does not know it. */
     public SourceKind source;
-    /** From where on the client subscribes; -1 or more. */
+    /** The position from which the client subscribes; -1 or more. */
     public long position;
     /** Bytes that the subscription may have sent; -1 to end it. */
     public long credit;

@@ -49,7 +49,7 @@ final class ClientResponseChannel
      * @param text            the client's channel.
      * @param streamId        the client's stream.
      * @param ingressStreamId on which nodes listen to clients; see {@link #RESERVED_IPC_STREAMS}.
-     * @param termLength      in bytes, of the publication to be opened.
+     * @param termLength      the length in bytes of a term buffer of the publication to be opened.
      * @return the channel to open, null if it is refused.
      */
     static String accept(final String text, final int streamId, final int ingressStreamId, final int termLength)
@@ -76,7 +76,7 @@ final class ClientResponseChannel
             null : "aeron:udp?endpoint=" + endpoint + "|" + tail;
     }
 
-    /** An accepted channel with another term length. */
+    /** An accepted channel with term buffers of another length. */
     static String withTerms(final String channel, final int termLength)
     {
         return channel.replaceFirst("term-length=[0-9]+", "term-length=" + termLength);

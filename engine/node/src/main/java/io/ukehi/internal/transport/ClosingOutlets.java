@@ -10,7 +10,7 @@ import org.agrona.collections.ArrayListUtil;
  */
 final class ClosingOutlets implements AutoCloseable
 {
-    private static final long PATIENCE_NS = 1_000_000_000L;
+    private static final long DRAIN_TIMEOUT_NS = 1_000_000_000L;
 
     private record Closing(Outlet outlet, long sinceNs)
     {
@@ -44,7 +44,7 @@ final class ClosingOutlets implements AutoCloseable
                 outlet.close();
                 ArrayListUtil.fastUnorderedRemove(all, i);
             }
-            else if (nowNs - all.get(i).sinceNs >= PATIENCE_NS)
+            else if (nowNs - all.get(i).sinceNs >= DRAIN_TIMEOUT_NS)
             {
                 outlet.abandon();
                 ArrayListUtil.fastUnorderedRemove(all, i);

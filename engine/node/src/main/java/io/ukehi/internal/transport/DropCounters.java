@@ -3,7 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.internal.aeron.DropReason;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How many messages were dropped since the start, by reason. One thread counts. */
+/** How many messages were dropped since the start, by reason. Only one thread may count. */
 public final class DropCounters
 {
     private final AtomicLongArray counts = new AtomicLongArray(DropReason.values().length);

@@ -99,7 +99,10 @@ final class InboundStream implements AutoCloseable
         return fragments;
     }
 
-    /** Aeron trusts the length in a frame. A wrong one leads out of the term, and only its own stream may suffer. */
+    /**
+     * Aeron trusts the length in a frame. A wrong length points outside the term buffer, and must harm only its own
+     * stream.
+     */
     private int pollImages(final int fragmentLimit)
     {
         try

@@ -2,7 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.internal.raft.Introduction;
 
-/** Called when a node introduces itself. Duty-cycle thread, from within {@link PeerAdapter}. */
+/** Receives the introductions of other nodes. The duty-cycle thread calls it from within {@link PeerAdapter}. */
 public interface Introductions
 {
     /**

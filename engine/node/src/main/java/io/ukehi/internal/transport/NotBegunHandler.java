@@ -57,6 +57,6 @@ record NotBegunHandler(ClientFrontend frontend) implements ClientHandler
     @Override
     public void onStatus(final StatusReplyEncoder status)
     {
-        throw new IllegalStateException("every client is told how the node is by the node itself");
+        throw new IllegalStateException("only the node itself answers status requests");
     }
 }

@@ -13,8 +13,8 @@ import org.agrona.DirectBuffer;
  * duty-cycle thread; only opening and replacing allocate.
  * <p>
  * The publication to a silent peer stays: Aeron keeps sending setup messages, and it is connected as soon as the peer
- * answers. If a message is too long for the terms, the publication is replaced by one with longer terms: the log may
- * hold entries of a leader with other settings.
+ * answers. If a message is too long for the term buffers, the publication is replaced by one with longer ones: the log
+ * may hold entries of a leader with other settings.
  */
 final class OutboundStream implements AutoCloseable
 {

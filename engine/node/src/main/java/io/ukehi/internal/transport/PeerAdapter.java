@@ -32,16 +32,16 @@ import io.ukehi.internal.raft.VoteKind;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks and decodes peers' messages and passes them to the consensus rules. The counterpart of {@link PeerPublisher}.
+ * Checks and decodes peers' messages and passes them to Raft. The counterpart of {@link PeerPublisher}.
  * <p>
  * It drops messages that are damaged, of another schema, cluster or group, for another node, or from an unknown sender,
  * and counts them by {@link DropReason}. Known senders are the members, and nodes that have introduced themselves
- * ({@link AeronPeers}); the rules decide whether the sending process may speak for its member
+ * ({@link AeronPeers}); Raft decides whether the sending process may speak for its member
  * ({@link PeerHandler#isAdmitted}). No bytes from the network make this class throw. It passes on exceptions of the
  * {@link PeerHandler}, which are failures of this node.
  * <p>
- * {@link Envelope} tells how versions are read. In a message of a known version no byte may be left over.
- * Version 1 has neither identities nor lives: both are 0 then.
+ * {@link Envelope} tells how versions are read. In a message of a known version no byte may be left over. Version 1 has
+ * neither identities nor run ids: both are 0 then.
  * <p>
  * Owned by the duty-cycle thread. Allocates nothing after construction.
  */
@@ -54,7 +54,7 @@ public final class PeerAdapter implements FragmentHandler
     static final int MIN_VERSION = 1;
 
     private static final int HEADER_LENGTH = Envelope.HEADER_LENGTH;
-    /** Length of identity and life, with which every block ends since version 2. */
+    /** Length of the identity and the run id, with which every block ends since version 2. */
     private static final int SPEAKER_LENGTH = 2 * Long.BYTES;
 
     // Every block begins with these fields. TimeoutNow has few others.
@@ -203,7 +203,7 @@ public final class PeerAdapter implements FragmentHandler
             SnapshotOfferDecoder.TEMPLATE_ID == templateId || SnapshotChunkDecoder.TEMPLATE_ID == templateId;
     }
 
-    /** Whether the rules accept the sending process as its member. */
+    /** Whether Raft accepts the sending process as its member. */
     private boolean isAdmitted(final DirectBuffer buffer, final int blockOffset, final int templateId)
     {
         if (MIN_VERSION == envelope.version())
@@ -216,7 +216,7 @@ public final class PeerAdapter implements FragmentHandler
             buffer.getLong(offset + Long.BYTES, MessageHeaderDecoder.BYTE_ORDER));
     }
 
-    /** Length of a message's block in a version. The first one has no identities and lives. */
+    /** Length of a message's block in a version. Version 1 has no identity and no run id. */
     private static int blockLength(final int templateId, final int version)
     {
         final int newestLength = blockLength(templateId);

@@ -30,7 +30,7 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes and seals the consensus rules' messages to peers and passes them to the {@link PeerLink}. The counterpart of
+ * Encodes and seals Raft's messages to peers and passes them to the {@link PeerLink}. The counterpart of
  * {@link PeerAdapter}.
  * <p>
  * It does not copy the entries of an append or a repair: they are the message's second part, straight from the log, and
@@ -46,7 +46,7 @@ public final class PeerPublisher implements PeerSender
     private static final int BUFFER_LENGTH =
         BitUtil.align(HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH, BitUtil.CACHE_LINE_LENGTH);
 
-    /** Every block ends with the identity of the cluster and the life of this node. */
+    /** Every block ends with the identity of the cluster and the run id of this node. */
     private static final int RUN_LENGTH = Long.BYTES;
     private static final int SPEAKER_LENGTH = Long.BYTES + RUN_LENGTH;
 

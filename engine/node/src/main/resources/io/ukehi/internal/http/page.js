@@ -44,13 +44,13 @@ function notesOf(member, leader) {
   }
   if (now.damagedIndex > 0) notes.push(['bad', `Entry ${now.damagedIndex} is damaged, and waits for repair`]);
   if (now.doubtfulTo > 0) notes.push(['warn', 'May have lost acknowledged entries: does not vote until it has caught up']);
-  if (now.role === 'recovering') notes.push(['warn', `Replays its log: entry ${now.appliedIndex} of ${now.replayToIndex}`]);
-  if (now.snapshotLoadedPercent >= 0) notes.push(['soft', `Loads a snapshot: ${now.snapshotLoadedPercent} %`]);
-  if (now.snapshotReceivedPercent >= 0) notes.push(['soft', `Receives a snapshot: ${now.snapshotReceivedPercent} %`]);
-  if (now.snapshotSentPercent >= 0) notes.push(['soft', `Sends a snapshot: ${now.snapshotSentPercent} %`]);
-  if (now.snapshotTakenBytes >= 0) notes.push(['soft', 'Takes a snapshot']);
+  if (now.role === 'recovering') notes.push(['warn', `Replaying its log: entry ${now.appliedIndex} of ${now.replayToIndex}`]);
+  if (now.snapshotLoadedPercent >= 0) notes.push(['soft', `Loading a snapshot: ${now.snapshotLoadedPercent} %`]);
+  if (now.snapshotReceivedPercent >= 0) notes.push(['soft', `Receiving a snapshot: ${now.snapshotReceivedPercent} %`]);
+  if (now.snapshotSentPercent >= 0) notes.push(['soft', `Sending a snapshot: ${now.snapshotSentPercent} %`]);
+  if (now.snapshotTakenBytes >= 0) notes.push(['soft', 'Taking a snapshot']);
   if (now.repairCount > 0) notes.push(['soft', `${now.repairCount} damaged entries repaired`]);
-  if (member.state !== 'voter') notes.push(['soft', member.state === 'learner' ? 'Learner: gets the log, has no vote' : 'Is leaving']);
+  if (member.state !== 'voter') notes.push(['soft', member.state === 'learner' ? 'Learner: gets the log, has no vote' : 'Leaving the cluster']);
   if (leader && now.clusterIdentity !== leader.now.clusterIdentity && !/^0*$/.test(now.clusterIdentity)) {
     notes.push(['bad', 'Belongs to another cluster']);
   }
@@ -138,10 +138,10 @@ function remember(members, leader, committed) {
   const isSameLeader = before && leader && before.leaderId === leader.id;
   point.median = isSameLeader ? quantile(...pair(leader.id, 'commitTimes'), 0.5) : null;
   point.p99 = isSameLeader ? quantile(...pair(leader.id, 'commitTimes'), 0.99) : null;
-  point.force = {};
+  point.fsync = {};
   point.behind = {};
   for (const id in point.values) {
-    point.force[id] = quantile(...pair(id, 'forceTimes'), 0.99);
+    point.fsync[id] = quantile(...pair(id, 'forceTimes'), 0.99);
     point.behind[id] = behind(point.values[id], committed);
   }
   points.push(point);
@@ -159,7 +159,7 @@ const CHARTS = [
     { name: 'median', color: 'var(--c1)', value: point => point.median },
     { name: 'p99', color: 'var(--c2)', value: point => point.p99 }] },
   { title: 'Entries behind the leader, by member', unit: '', lines: members => perMember(members, point => point.behind) },
-  { title: 'Time to force to disk, p99, by member', unit: ' ms', lines: members => perMember(members, point => point.force) }];
+  { title: 'Time to fsync, p99, by member', unit: ' ms', lines: members => perMember(members, point => point.fsync) }];
 
 /** The next number above the value that reads well. */
 function roundUp(value) {
@@ -248,7 +248,7 @@ const ACTIONS = [
   { path: 'step-down', name: 'Step down', go: 'Step down', effect: 'The leader gives up leadership, and the members elect one. Commands wait meanwhile.' },
   { path: 'snapshot', name: 'Take a snapshot', go: 'Take snapshot', effect: 'This member writes a snapshot of its state now.' },
   { path: 'add', name: 'Add a voter', go: 'Add', address: true,
-    effect: 'The node becomes a voter when it has caught up. It runs already, with ukehi.joining=true.' },
+    effect: 'The node becomes a voter when it has caught up. It must be running already, with ukehi.joining=true.' },
   { path: 'add-learner', name: 'Add a learner', go: 'Add', address: true, effect: 'The node gets the log and has no vote. A voter loses its vote.' },
   { path: 'promote', name: 'Promote a learner', go: 'Promote', member: true, effect: 'The learner becomes a voter when it has caught up.' },
   { path: 'replace', name: 'Replace a member', go: 'Replace', member: true, address: true,
@@ -280,7 +280,7 @@ async function carryOut(action) {
   const parameters = new URLSearchParams();
   if (action.member) parameters.set('member', $('member').value);
   if (action.address) parameters.set('address', $('address').value.trim());
-  result('soft', `${action.name}: under way`);
+  result('soft', `${action.name}: in progress`);
   try {
     const answer = await fetch(`admin/${action.path}?${parameters}`, {
       method: 'POST', headers: { Authorization: `Bearer ${$('token').value}` } });

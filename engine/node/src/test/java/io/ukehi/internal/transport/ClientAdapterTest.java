@@ -188,16 +188,16 @@ class ClientAdapterTest
     }
 
     @Test
-    void shouldDropEveryMessageCutShortAtEveryByte()
+    void shouldDropEveryMessageTruncatedAtEveryByte()
     {
         for (final byte[] message : everyMessage())
         {
             for (int length = 0; length < message.length; length++)
             {
-                final byte[] cut = new byte[length];
-                System.arraycopy(message, 0, cut, 0, length);
+                final byte[] truncated = new byte[length];
+                System.arraycopy(message, 0, truncated, 0, length);
                 final long before = drops.total();
-                offer(cut);
+                offer(truncated);
                 assertEquals(before + 1, drops.total());
             }
         }
@@ -206,7 +206,7 @@ class ClientAdapterTest
 
     /** As above, but by someone who can sum: what remains are the rules of form. */
     @Test
-    void shouldDropEveryMessageCutShortAndSealedAgain()
+    void shouldDropEveryMessageTruncatedAndSealedAgain()
     {
         for (final byte[] message : everyMessage())
         {
@@ -215,17 +215,17 @@ class ClientAdapterTest
                 ClientMessages.COMMANDS_OFFSET : message.length;
             for (int length = MessageSeal.MIN_LENGTH; length < message.length; length++)
             {
-                final byte[] cut = new byte[length];
-                System.arraycopy(message, 0, cut, 0, length);
-                if (length <= block || !areWholeCommands(cut))
+                final byte[] truncated = new byte[length];
+                System.arraycopy(message, 0, truncated, 0, length);
+                if (length <= block || !areWholeCommands(truncated))
                 {
-                    shouldDrop(length < block ? DropReason.TOO_SHORT : DropReason.MALFORMED, sealed(cut));
+                    shouldDrop(length < block ? DropReason.TOO_SHORT : DropReason.MALFORMED, sealed(truncated));
                 }
             }
         }
     }
 
-    /** Commands cut between two of them are fewer commands. */
+    /** Commands truncated between two of them are fewer commands. */
     private static boolean areWholeCommands(final byte[] message)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
@@ -301,7 +301,7 @@ class ClientAdapterTest
         assertEquals(List.of(), recorder.heard);
     }
 
-    /** Sound checksum, right cluster and group, nonsense everywhere else: taken or dropped, never an exception. */
+    /** Valid checksum, right cluster and group, nonsense everywhere else: taken or dropped, never an exception. */
     @Test
     void shouldNeverThrowOnForgedMessages()
     {
@@ -384,9 +384,9 @@ class ClientAdapterTest
         assertEquals(List.of("connect 5 6 " + CHANNEL + " 7 0", "connect 5 7 " + CHANNEL + " 7 3",
             "connect 5 8 " + CHANNEL + " 7 0"), recorder.heard);
         recorder.heard.clear();
-        final byte[] cut = bytes(messages.connectOfVersion1(5, 6, CHANNEL, 7));
-        header.wrap(new UnsafeBuffer(cut), 0).version(MessageHeaderEncoder.SCHEMA_VERSION);
-        shouldDrop(DropReason.MALFORMED, sealed(cut));
+        final byte[] truncated = bytes(messages.connectOfVersion1(5, 6, CHANNEL, 7));
+        header.wrap(new UnsafeBuffer(truncated), 0).version(MessageHeaderEncoder.SCHEMA_VERSION);
+        shouldDrop(DropReason.MALFORMED, sealed(truncated));
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom a node serves: limits of clients and publications, and answers to those without a connection. */
-class ClientAdmissionTest extends GatewayTest
+class ClientAdmissionTest extends FrontendTest
 {
     @Test
     void shouldSayWhenThereAreAsManyClientsAsThereMayBe()
@@ -41,7 +41,7 @@ class ClientAdmissionTest extends GatewayTest
         harness.isStill = true;
         final ClientProbe first = harness.probe(5, true);
         first.connect(1);
-        // A message takes time to arrive. A gateway that read without a cycle would have it by the end of this loop.
+        // A message takes time to arrive. A frontend that read without a cycle would have it by the end of this loop.
         final long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(300);
         while (System.nanoTime() - untilNs < 0)
         {

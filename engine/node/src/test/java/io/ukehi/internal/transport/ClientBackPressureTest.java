@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node does while a client's connection is full, or the client asks for more than the node has room for. */
-class ClientBackPressureTest extends GatewayTest
+class ClientBackPressureTest extends FrontendTest
 {
     /** Replies of this length, so many of them, are much more than a connection holds. */
     private static final int LENGTH = 4_000;
@@ -97,7 +97,7 @@ class ClientBackPressureTest extends GatewayTest
         final ClientProbe probe = harness.connected(5, true);
         fill(probe);
         harness.frontend.hold(5, 7, Consistency.STALE, new UnsafeBuffer(bytes(10)), 0, 10);
-        harness.nowNs += ClientBacklog.PATIENCE_NS;
+        harness.nowNs += ClientBacklog.HOLD_TIMEOUT_NS;
         harness.await(() -> probe.heard.contains("answer 7 REJECTED_BACK_PRESSURED"));
     }
 

@@ -33,7 +33,7 @@ class ClientBacklogTest
     {
         hold(backlog, 1, 10);
         hold(backlog, 2, 10);
-        room.nowNs = ClientBacklog.PATIENCE_NS - 1;
+        room.nowNs = ClientBacklog.HOLD_TIMEOUT_NS - 1;
         hold(backlog, backlog.nextQuery().correlationId(), 10);
         room.nowNs++;
         final ClientBacklog.Query next = backlog.nextQuery();

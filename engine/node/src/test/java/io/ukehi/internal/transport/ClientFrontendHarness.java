@@ -20,8 +20,8 @@ import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 
 /**
- * A gateway with probes around it, over a real media driver. Time for the gateway stands still unless a test moves it;
- * real time only bounds how long a test waits for what goes through the driver.
+ * A frontend with probes around it, over a real media driver. Time for the frontend stands still unless a test moves
+ * it; real time only bounds how long a test waits for what goes through the driver.
  */
 final class ClientFrontendHarness implements AutoCloseable
 {
@@ -107,7 +107,7 @@ final class ClientFrontendHarness implements AutoCloseable
     static MediaDriver launchDriver()
     {
         return MediaDriver.launch(new MediaDriver.Context()
-            .aeronDirectoryName(SystemUtil.tmpDirName() + "ukehi-gateway-" + UUID.randomUUID())
+            .aeronDirectoryName(SystemUtil.tmpDirName() + "ukehi-frontend-" + UUID.randomUUID())
             .threadingMode(ThreadingMode.SHARED)
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
@@ -227,7 +227,7 @@ final class ClientFrontendHarness implements AutoCloseable
         }
     }
 
-    /** Moves time on, in steps that the gateway sees each of. */
+    /** Moves time on, in steps that the frontend sees each of. */
     void elapse(final long durationNs)
     {
         final int steps = 32;

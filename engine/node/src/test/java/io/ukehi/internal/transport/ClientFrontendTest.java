@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What passes between a node and its clients: who leads, commands and replies, and the end of a connection. */
-class ClientFrontendTest extends GatewayTest
+class ClientFrontendTest extends FrontendTest
 {
     @Test
     void shouldTellWhoTheMembersAreWhenAClientComesAndWhenTheyChange()
@@ -118,7 +118,7 @@ class ClientFrontendTest extends GatewayTest
         assertEquals("reply 1 COMMITTED index 10 token 100 leader 2", probe.heard.get(0));
         assertEquals("reply 18 COMMITTED index 180 token 1800 leader 2", other.heard.get(7));
 
-        // A query's answer, or a sign of life, comes behind the replies before it.
+        // A query's answer, or a keep-alive, comes after the replies before it.
         reply(probe, 9, bytes(3));
         harness.frontend.sessionOpened(5, 77, 10, ConnectCode.OK, 0);
         reply(probe, 10, bytes(3));

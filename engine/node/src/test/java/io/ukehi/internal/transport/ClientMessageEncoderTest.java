@@ -29,7 +29,7 @@ class ClientMessageEncoderTest
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageSeal seal = new MessageSeal();
 
-    private void shouldBeSound(final int length)
+    private void shouldBeValid(final int length)
     {
         assertTrue(seal.isSound(encoder.buffer(), 0, length));
     }
@@ -38,7 +38,7 @@ class ClientMessageEncoderTest
     void shouldTellWhereTheLeaderIs()
     {
         encoder.leader(9, 3);
-        shouldBeSound(encoder.connectReply(5, 6, ConnectCode.REDIRECT));
+        shouldBeValid(encoder.connectReply(5, 6, ConnectCode.REDIRECT));
         final ConnectReplyDecoder reply = new ConnectReplyDecoder().wrapAndApplyHeader(encoder.buffer(), 0, header);
         assertEquals(CLUSTER_ID, reply.clusterId());
         assertEquals(GROUP_ID, reply.groupId());
@@ -50,7 +50,7 @@ class ClientMessageEncoderTest
         assertEquals(4096, reply.maxCommandLength());
         assertEquals(ConnectCode.REDIRECT, reply.code());
 
-        shouldBeSound(encoder.redirect(5, ConnectCode.REDIRECT));
+        shouldBeValid(encoder.redirect(5, ConnectCode.REDIRECT));
         final RedirectDecoder redirect = new RedirectDecoder().wrapAndApplyHeader(encoder.buffer(), 0, header);
         assertEquals(CLUSTER_ID, redirect.clusterId());
         assertEquals(GROUP_ID, redirect.groupId());
@@ -112,11 +112,11 @@ class ClientMessageEncoderTest
     }
 
     @Test
-    void shouldSaySignsOfLifeAndTheEnd()
+    void shouldEncodeKeepAliveAndClose()
     {
-        shouldBeSound(encoder.keepAlive(5));
+        shouldBeValid(encoder.keepAlive(5));
         assertEquals(5, new KeepAliveDecoder().wrapAndApplyHeader(encoder.buffer(), 0, header).clientId());
-        shouldBeSound(encoder.close(5));
+        shouldBeValid(encoder.close(5));
         assertEquals(5, new CloseDecoder().wrapAndApplyHeader(encoder.buffer(), 0, header).clientId());
     }
 
@@ -124,7 +124,7 @@ class ClientMessageEncoderTest
     void shouldTellHowTheNodeIs()
     {
         encoder.leader(9, 3);
-        shouldBeSound(encoder.statusReply(5, 6, 4, status -> status.role(NodeRole.CANDIDATE).commitIndex(18)));
+        shouldBeValid(encoder.statusReply(5, 6, 4, status -> status.role(NodeRole.CANDIDATE).commitIndex(18)));
         final StatusReplyDecoder reply = new StatusReplyDecoder().wrapAndApplyHeader(encoder.buffer(), 0, header);
         assertEquals(5, reply.clientId());
         assertEquals(6, reply.correlationId());

@@ -112,7 +112,7 @@ class ClientResponseChannelTest
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, GroupStreams.MAX_GROUPS - 1})
-    void shouldTakeEveryStreamThatAClientMayDrawInEveryGroup(final int group)
+    void shouldTakeEveryStreamThatAClientMayChooseInEveryGroup(final int group)
     {
         final int ingress = GroupStreams.of(group, INGRESS_STREAM_ID);
         for (int streamId = 1024; streamId < 3024; streamId++)

@@ -246,7 +246,7 @@ class PeerAdapterTest extends PeerMessageTest
     }
 
     @Test
-    void shouldDropEveryMessageThatIsCutShort()
+    void shouldDropEveryMessageThatIsTruncated()
     {
         for (final int template : TEMPLATES)
         {

@@ -44,14 +44,14 @@ final class PeerMessageSamples
         entry(Message.Type.VOTE_REPLY, List.of("voteKind", "requestTerm", "isGranted")),
         entry(Message.Type.APPEND, List.of("sequence", "prevIndex", "prevTerm", "commitIndex")),
         entry(Message.Type.ACK, List.of(
-            "ackKind", "sequence", "heartbeatSequence", "incarnation", "matchIndex", "lastIndex", "conflictIndex",
+            "ackKind", "sequence", "heartbeatSequence", "runId", "matchIndex", "lastIndex", "conflictIndex",
             "conflictTerm")),
         entry(Message.Type.HEARTBEAT, List.of("sequence", "commitIndex")),
         entry(Message.Type.TIMEOUT_NOW, List.of()),
-        entry(Message.Type.READ_INDEX_REQUEST, List.of("requestId", "incarnation")),
-        entry(Message.Type.READ_INDEX_REPLY, List.of("requestId", "incarnation", "index")),
-        entry(Message.Type.REPAIR_REQUEST, List.of("incarnation", "fromIndex", "toIndex")),
-        entry(Message.Type.REPAIR_REPLY, List.of("incarnation", "lastIndex")),
+        entry(Message.Type.READ_INDEX_REQUEST, List.of("requestId", "runId")),
+        entry(Message.Type.READ_INDEX_REPLY, List.of("requestId", "runId", "index")),
+        entry(Message.Type.REPAIR_REQUEST, List.of("runId", "fromIndex", "toIndex")),
+        entry(Message.Type.REPAIR_REPLY, List.of("runId", "lastIndex")),
         entry(Message.Type.SNAPSHOT_OFFER, List.of("attempt")),
         entry(Message.Type.SNAPSHOT_CHUNK, List.of("attempt", "chunk")),
         entry(Message.Type.SNAPSHOT_STATUS, List.of("snapshotStatus", "attempt", "index", "chunk", "chunkLimit")),
@@ -61,14 +61,14 @@ final class PeerMessageSamples
     {
     }
 
-    /** Whether a message has frames behind its block, which its checksum does not cover. */
+    /** Whether a message has frames after its block, which its checksum does not cover. */
     static boolean hasFrames(final int template)
     {
         return APPEND == template || REPAIR_REPLY == template ||
             SNAPSHOT_OFFER == template || SNAPSHOT_CHUNK == template;
     }
 
-    /** What a node in its third life says of itself. */
+    /** What a node in its third run says of itself. */
     static Introduction introduction(final long logId, final int priority, final String address)
     {
         final Introduction introduction = new Introduction();
@@ -135,7 +135,7 @@ final class PeerMessageSamples
     static final class WritingHandler implements PeerHandler
     {
         final List<String> lines = new ArrayList<>();
-        /** Identity and life that came with the last message. */
+        /** Identity and run id that came with the last message. */
         String speaker = "";
         boolean isDeaf;
 

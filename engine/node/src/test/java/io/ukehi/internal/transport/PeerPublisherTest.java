@@ -87,7 +87,7 @@ class PeerPublisherTest
             checksum() +
             "03000000" + "8877665544332211" + "01000000" + "02000000" +
             "0403020100000000" + "0500000000000000" + "0600000000000000" +
-            "0000000000000000" + "0000000000000000"; // no identity and no life yet
+            "0000000000000000" + "0000000000000000"; // no identity and no run id yet
         assertEquals(expected, HexFormat.of().formatHex(link.message));
     }
 

@@ -77,7 +77,7 @@ class PeerReturnTest extends PeerLinkTest
             one,
             again);
         assertTrue(isReached);
-        // What was on its way to the life before is lost, and sent again as the rules would.
+        // What was on its way to the previous run is lost, and sent again as Raft would.
         expectAppendAtLast(one, again, frames);
         expectAppend(again, one, frames);
         assertEquals(List.of(), one.errors);

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A gateway to clients, opened for each test, on a media driver that the tests of a class share. */
-abstract class GatewayTest
+/** A frontend to clients, opened for each test, on a media driver that the tests of a class share. */
+abstract class FrontendTest
 {
     static final UnsafeBuffer NONE = new UnsafeBuffer(new byte[0]);
     static MediaDriver driver;
