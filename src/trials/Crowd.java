@@ -63,7 +63,9 @@ class Crowd
         Runtime.getRuntime().halt(0);
     }
 
-    /** Each 25th client has a media driver, which the next ones use too. All share a thread, so they are patient. */
+    /**
+     * Each 25th client has a media driver, which the next ones use too. All share a thread, so their timeouts are long.
+     */
     private static ClientContext context(final String endpoints)
     {
         final String directory = "/dev/shm/crowd" + CLIENTS.size() / CLIENTS_OF_DRIVER;

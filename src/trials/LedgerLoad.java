@@ -19,8 +19,8 @@ import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Transfers between random accounts of the tutorial's ledger, which must be empty: ACCOUNTS UNDER-WAY... For each
- * number under way it prints that number, transfers a second, and p50 and p99 in microseconds. It fails if the ledger
+ * Transfers between random accounts of the tutorial's ledger, which must be empty: ACCOUNTS IN-FLIGHT... For each
+ * number in flight it prints that number, transfers a second, and p50 and p99 in microseconds. It fails if the ledger
  * refuses a transfer, or if a balance at the end is not what the transfers add up to.
  */
 class LedgerLoad implements EchoClient, ReplyListener

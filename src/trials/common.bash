@@ -69,7 +69,7 @@ java()
         -XX:ErrorFile="$work/crash.txt" ${JAVA_FLAGS:-} -cp "$jar:$tree/engine/target/lib/*" "$trials/$2" "${@:3}"
 }
 
-# Good if a program ends with 0: judge SECONDS WHAT-IS-GOOD FILE [ARGUMENT...]
+# Good if a program exits with 0: judge SECONDS WHAT-IS-GOOD FILE [ARGUMENT...]
 judge()
 {
     local code=0
@@ -117,7 +117,7 @@ is_ready() { curl --noproxy '*' -fs -m 3 "http://10.77.0.$1:9101/health/ready" >
 # A client that writes at a steady rate. It is good if each write is committed: begin_load NAME RATE, end_load NAME
 begin_load()
 {
-    # It spins, and must not take a processor from the members.
+    # It spins, and must not take a CPU from the members.
     { renice 10 "$BASHPID"; java 300 BackupLoad.java write "$UKEHI_CLIENT_ENDPOINTS" "$2" "$1"; } > "$1.log" 2>&1 &
     pids[$1]=$!
     sleep 4
@@ -136,7 +136,7 @@ no_election() { if [ "${1:-none}" = "$(last_term)" ]; then good "no election"; e
 
 finish()
 {
-    # A trial that cannot run ends with 2. One that the shell has aborted is not good either.
+    # A trial that cannot run exits with 2. One that the shell has aborted is not good either.
     case $? in
         0) ;;
         2) failed=2 ;;

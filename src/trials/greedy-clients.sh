@@ -20,7 +20,7 @@ pids[modest]=$!
 await 60 grep -qs connected modest.log || { bad "the modest client does not connect: $(tail -n 3 modest.log)"; exit; }
 term=$(last_term)
 
-# Their twenty threads must not take the processors from the members, as they could not from another machine.
+# Their twenty threads must not take the CPUs from the members, as they could not from another machine.
 greedy()
 {
     renice 10 "$BASHPID" > /dev/null

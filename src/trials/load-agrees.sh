@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # "ukehi load" and "ukehi bench" agree within 10 percent on one machine. They take turns, each with new members.
-#   load-agrees.sh [COMMANDS UNDER WAY]   1 compares p50, more compare the rate. ROUNDS=5
+#   load-agrees.sh [COMMANDS IN FLIGHT]   1 compares p50, more compare the rate. ROUNDS=5
 . "$(dirname "$0")/measure.bash"
 unpack
 outstanding=${1:-1}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Puts into Ukehi's store and into etcd, each with three members on three hosts and its default settings. Both force
+# Puts into Ukehi's store and into etcd, each with three members on three hosts and its default settings. Both fsync
 # their log before they answer. The keys are 10,000 of 32 bytes, taken in turn; a value has 256 bytes. Needs root, etcd
 # on the path, and in BENCHMARK the program that "go build ./tools/benchmark" makes in etcd's sources. ROUNDS=3
 . "$(dirname "$0")/measure.bash"
@@ -22,7 +22,7 @@ of_ukehi()
     stop_all
 }
 
-# etcd_puts UNDER-WAY CONNECTIONS TOTAL
+# etcd_puts IN-FLIGHT CONNECTIONS TOTAL
 etcd_puts()
 {
     "$BENCHMARK" --endpoints 10.77.0.1:2379,10.77.0.2:2379,10.77.0.3:2379 --target-leader --clients "$1" --conns "$2" \

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Transfers between 10,000 random accounts, in the tutorial's ledger and in TigerBeetle. Each has three members on three
-# hosts, which share this machine's disk and processors, and has its log on disk before it answers. The work differs:
+# hosts, which share this machine's disk and CPUs, and has its log on disk before it answers. The work differs:
 # the ledger logs 104 bytes and changes two numbers in memory. TigerBeetle logs 128 bytes, checks that the transfer's id
 # is new, and stores the transfer with its indexes on disk.
 # Needs root, 16 GiB of memory, and in TIGERBEETLE the absolute path of a release build. ROUNDS=3

@@ -22,7 +22,7 @@ begin()
     env --default-signal=INT "$tree/ukehi" load --store --keep-changes --save "$1" "${@:2}" > "$1.log" 2>&1 &
     pids[$1]=$!
 }
-# Good if a load ends with an exit code: ends NAME CODE
+# Good if a load exits with a given code: ends NAME CODE
 ends()
 {
     wait "${pids[$1]}"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs a command, and shows what kept a processor for a millisecond or longer meanwhile: in ms for each second, as the
-# mean of ten seconds. Where members and client fill all processors, each such turn delays commands. So 10 ms a second
-# are enough to decide the 99th percentile. Needs perf, and the right to sample all processors.
+# Runs a command, and shows what kept a CPU for a millisecond or longer meanwhile: in ms for each second, as the
+# mean of ten seconds. Where members and client fill all CPUs, each such turn delays commands. So 10 ms a second
+# are enough to decide the 99th percentile. Needs perf, and the right to sample all CPUs.
 set -euo pipefail
 
 if [ $# = 0 ] || ! command -v perf > /dev/null; then
@@ -11,8 +11,8 @@ fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# A timer takes a sample of each processor every 0.5 ms, also of an idle one. If samples are missing, the host has
-# stopped that virtual processor.
+# A timer takes a sample of each CPU every 0.5 ms, also of an idle one. If samples are missing, the host has
+# stopped that virtual CPU.
 perf record --quiet --all-cpus --event cpu-clock --freq 2000 --output "$work/samples" -- "$@"
 perf script --input "$work/samples" --fields comm,cpu,time | awk '
     function kind(name)

@@ -52,7 +52,7 @@ medians()
 {
     for file in "${@:3}"; do
         read -r rate p50 p99 <<< "$(for column in 1 2 3; do cut -d ' ' -f $column "$file" | median; done | xargs)"
-        good "${file%.txt} under way: $rate $1/s, p50 $p50 $2, p99 $p99 $2; rounds: $(paste -sd ';' "$file")"
+        good "${file%.txt} in flight: $rate $1/s, p50 $p50 $2, p99 $p99 $2; rounds: $(paste -sd ';' "$file")"
     done
 }
 

@@ -35,7 +35,7 @@ done
 for id in 1 2 3; do stop "$id"; done
 unset "${!UKEHI_SNAPSHOT@}"
 
-# Good if the older version ends with a text: stops TEXT
+# Good if the older version exits with a message: stops TEXT
 stops()
 {
     : > 4.log

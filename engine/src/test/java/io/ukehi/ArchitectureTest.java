@@ -224,9 +224,9 @@ class ArchitectureTest
         slices().matching(BASE + ".(**)").should().beFreeOfCycles().check(ENGINE);
     }
 
-    /** Each part of the consensus rules is a row: its main class and the classes that only it uses. */
+    /** Each part of the consensus algorithm is a row: its main class and the classes that only it uses. */
     @Test
-    void shouldLetNoPartOfTheConsensusRulesKnowAnother()
+    void shouldLetNoPartOfTheConsensusAlgorithmKnowAnother()
     {
         final List<List<String>> parts = Stream.of(
             "Election VoteTally",
@@ -238,14 +238,15 @@ class ArchitectureTest
             "ReadIndex",
             "Repair",
             "SnapshotDigests").map(row -> List.of(row.split(" "))).toList();
-        final String rules = packageOf("internal.consensus");
+        final String consensus = packageOf("internal.consensus");
         final Function<JavaClass, String> file = type -> type.getName().replaceAll(".*\\.|\\$.*", "");
         for (final List<String> part : parts)
         {
-            classes().that().resideInAPackage(rules).and(describe("are in " + part, c -> part.contains(file.apply(c))))
+            classes().that().resideInAPackage(consensus)
+                .and(describe("are in " + part, c -> part.contains(file.apply(c))))
                 .should().onlyHaveDependentClassesThat(describe("are of the same part, connect them, or are outside",
                     user -> part.contains(file.apply(user)) || "Raft".equals(file.apply(user)) ||
-                        !resideInAPackage(rules).test(user)))
+                        !resideInAPackage(consensus).test(user)))
                 .check(ENGINE);
         }
         slices().assignedFrom(new SliceAssignment()
@@ -253,14 +254,14 @@ class ArchitectureTest
             @Override
             public SliceIdentifier getIdentifierOf(final JavaClass type)
             {
-                return resideInAPackage(rules).test(type) ?
+                return resideInAPackage(consensus).test(type) ?
                     SliceIdentifier.of(file.apply(type)) : SliceIdentifier.ignore();
             }
 
             @Override
             public String getDescription()
             {
-                return "the files of the consensus rules";
+                return "the files of the consensus algorithm";
             }
         }).should().beFreeOfCycles().check(ENGINE);
     }
@@ -357,7 +358,7 @@ class ArchitectureTest
     }
 
     @Test
-    void shouldHaveNoRandomnessOfTheirOwnWhenRulesOrState()
+    void shouldHaveNoRandomnessOfTheirOwnWhenConsensusOrState()
     {
         final DescribedPredicate<JavaClass> unseeded = belongToAnyOf(
             java.util.Random.class, java.util.concurrent.ThreadLocalRandom.class, java.security.SecureRandom.class);

@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Commands of a session that lie in the log of a replica that is alone: from there to the state machine, the reply kept
- * for the session, and the listener told. One operation is one command; so many are applied together. Proposing them is
- * not measured. Run with {@code -prof gc}: it should say 0 B/op.
+ * Measures how a lone replica applies a session's commands that are in its log: it calls the state machine, keeps the
+ * reply for the session, and tells the listener. One operation is one command, and commands are applied in batches.
+ * Proposing them is not measured. Run with {@code -prof gc}: it should say 0 B/op.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -41,7 +41,7 @@ public class BatchApplyBenchmark
     private static final int KEYS = 100_000;
     private static final long CLIENT_ID = 7;
 
-    /** What they are applied to: {@code echo} answers with the command, {@code kv} overwrites one of 100,000 keys. */
+    /** The state machine: {@code echo} answers with the command, {@code kv} overwrites one of 100,000 keys. */
     @Param({"echo", "kv"})
     private String machine;
 
@@ -52,7 +52,7 @@ public class BatchApplyBenchmark
     private long sessionId;
     private long sequence;
 
-    /** One session, and every key there. */
+    /** Opens one session, and stores every key. */
     @Setup
     public void open()
     {
@@ -73,7 +73,7 @@ public class BatchApplyBenchmark
         sole.close();
     }
 
-    /** A batch is in the log. */
+    /** Puts a batch into the log. */
     @Setup(Level.Invocation)
     public void propose()
     {
@@ -92,7 +92,7 @@ public class BatchApplyBenchmark
 
     private int encode()
     {
-        // A step that is prime to the number of keys, so that neighbours in time are none in the tree.
+        // The step is coprime to the number of keys, so that consecutive commands do not hit neighbours in the tree.
         key.putLong(0, sequence * 7_919 % KEYS);
         return "kv".equals(machine) ?
             KvCodec.encodePut(payload, SoleReplica.BLOCK_LENGTH, key, 0, Long.BYTES, value, 0, LENGTH) : LENGTH;

@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What commands and their replies cost a node besides the network, by the message: checking and decoding those of the
- * one, encoding and sealing those of the other. Run with {@code -prof gc}: it should say 0 B/op.
+ * Measures what a message of commands and one of replies cost a node, without the network. The node checks and decodes
+ * the commands, and encodes and seals the replies. Run with {@code -prof gc}: it should say 0 B/op.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -43,11 +43,11 @@ public class ClientCodecBenchmark
     private static final int COMMANDS_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + CommandEncoder.BLOCK_LENGTH;
     private static final int MAX_COMMAND_LENGTH = 1024 * 1024;
 
-    /** Bytes of the user in the command, and in the reply. */
+    /** The length of the user's payload in each command and each reply. */
     @Param({"64", "4096"})
     public int length;
 
-    /** Commands in a message, and replies. */
+    /** The number of commands, or of replies, in a message. */
     @Param({"1", "16"})
     public int count;
 

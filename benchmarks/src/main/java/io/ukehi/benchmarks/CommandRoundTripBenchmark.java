@@ -38,8 +38,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Commands from a client to a node and back over IPC, on one thread: a group of one member, unsynced, so that what is
- * measured is a command's whole way through client, gateway, session, rules, log and state machine, without network,
+ * Sends commands from a client to a node and back over IPC, on one thread. The group has one member and is unsynced. So
+ * this measures a command's whole way through client, frontend, session, Raft, log and state machine, without network,
  * disk and peers. Run with {@code -prof gc}: it should say 0 B/op, on both sides.
  */
 @State(Scope.Thread)

@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What the checksum costs that every frame, message and chunk has, over direct memory, as segments and Aeron's buffers
- * are, and over an array. Run with {@code -prof gc}: it should say 0 B/op.
+ * Measures the checksum that every frame, message and chunk has. It runs over direct memory, which segments and Aeron's
+ * buffers use, and over an array. Run with {@code -prof gc}: it should say 0 B/op.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class Crc32cBenchmark
 {
-    /** Bytes summed. */
+    /** The number of bytes in the checksum. */
     @Param({"64", "288", "4096", "1048576"})
     private int length;
 
@@ -36,7 +36,7 @@ public class Crc32cBenchmark
     private UnsafeBuffer direct;
     private UnsafeBuffer array;
 
-    /** Bytes that are not all alike. */
+    /** Fills the memory with bytes that are not all alike. */
     @Setup
     public void fill()
     {

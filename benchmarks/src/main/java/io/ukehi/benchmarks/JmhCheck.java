@@ -24,11 +24,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code benchmarks.jar check}: a short run of the benchmarks that matter, which fails if one got clearly slower than
- * it was, as a multiple of the reference loop's time in the same run, or allocates and must not.
+ * {@code benchmarks.jar check}: a short run of the most important benchmarks. It fails if one has become clearly
+ * slower, relative to the reference loop in the same run, or if one allocates that must not.
  * <p>
- * It takes the best iteration of each, and many short ones: what else a machine does makes iterations longer, never
- * shorter, and leaves some alone. The reference loop is measured before, between and after the others.
+ * It runs many short iterations of each benchmark and takes the best. Other work on the machine can only make an
+ * iteration longer, and misses some of them. The reference loop is measured before, between and after the others.
  */
 @Command(
     name = "check",
@@ -40,7 +40,7 @@ final class JmhCheck implements Callable<Integer>
     private static final String BASELINE = "jmh-baseline.properties";
     private static final String REFERENCE = "ReferenceLoop.copyAndSum";
 
-    /** The reference loop is measured anew after so many. */
+    /** The reference loop is measured again after this many benchmarks. */
     private static final int STRIDE = 8;
 
     private static final List<Subject> SUBJECTS = List.of(
@@ -75,16 +75,17 @@ final class JmhCheck implements Callable<Integer>
     @Option(names = "--baseline", description = "Compare with this file, instead of the one in the jar.")
     private Path baseline;
 
-    @Option(names = "--only", defaultValue = "", description = "Those whose name contains this.")
+    @Option(names = "--only", defaultValue = "", description = "Run only benchmarks whose name contains this.")
     private String only;
 
-    @Option(names = "--iterations", defaultValue = "20", description = "Of each, after half as many that do not count.")
+    @Option(names = "--iterations", defaultValue = "20",
+        description = "Iterations of each benchmark, after half as many for the warm-up.")
     private int iterations;
 
     @Option(names = "--millis", defaultValue = "100", description = "Milliseconds of an iteration.")
     private int iterationMs;
 
-    /** Ends the process with the command's exit code. */
+    /** Exits with the command's exit code. */
     static void main(final String[] args)
     {
         System.exit(new CommandLine(new JmhCheck()).execute(args));
@@ -102,7 +103,7 @@ final class JmhCheck implements Callable<Integer>
             return new Subject(benchmark, false, List.of(parameters));
         }
 
-        /** It must not allocate. */
+        /** A benchmark that must not allocate. */
         static Subject free(final String benchmark, final String... parameters)
         {
             return new Subject(benchmark, true, List.of(parameters));

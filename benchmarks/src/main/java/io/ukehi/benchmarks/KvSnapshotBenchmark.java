@@ -23,9 +23,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A snapshot of the key-value store, taken by a replica that has nothing else to do, in slices as in a node, and loaded
- * by one that starts; over memory instead of a disk, and with the helper's work done in the same thread. Keys have
- * {@value #KEY_LENGTH} bytes, values {@value #VALUE_LENGTH}.
+ * Measures how an otherwise idle replica takes a snapshot of the key-value store, in slices as in a node, and how a
+ * starting replica loads it. The storage is memory instead of a disk, and the helper's work is done in the same thread.
+ * Keys have {@value #KEY_LENGTH} bytes, and values have {@value #VALUE_LENGTH}.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -101,7 +101,7 @@ public class KvSnapshotBenchmark
         storage.close();
     }
 
-    /** A snapshot is of an index that has none: there is something new. */
+    /** A snapshot needs an index that has no snapshot yet, so something new must be applied first. */
     @Setup(Level.Invocation)
     public void change()
     {
@@ -111,7 +111,7 @@ public class KvSnapshotBenchmark
         sole.settle();
     }
 
-    /** From the request until it is durable and the one before it is gone. */
+    /** Measures the time from the request until the snapshot is durable and the previous one is deleted. */
     @Benchmark
     public long write()
     {
@@ -125,7 +125,7 @@ public class KvSnapshotBenchmark
         return replica.snapshotIndex();
     }
 
-    /** A replica that stops, and one that starts on its snapshot, until its state is whole. */
+    /** Measures how one replica stops and another starts from its snapshot, until the whole state is loaded. */
     @Benchmark
     public long load()
     {

@@ -29,11 +29,11 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What the duty cycle pays to append an entry and hand it over to durability, over real files, while the flusher writes
- * and forces in a thread of its own. One operation is one entry, flushed by itself. Between invocations, which is not
- * measured, the flusher catches up, and a new log is begun where the segment is nearly full: what is measured is no
- * disk's bandwidth. Files lie in {@code -Dukehi.benchmark.dir}, or the temporary directory: on tmpfs there is nothing
- * to force. Run with {@code -prof gc}: it should say 0 B/op, but for what beginning anew allocates.
+ * Measures what the duty cycle pays to append an entry and hand it to the flusher, which writes and fsyncs real files
+ * on a thread of its own. One operation is one entry, flushed by itself. Between invocations the flusher catches up,
+ * and a new log is begun if the segment is nearly full. That time is not measured, so the disk's bandwidth does not
+ * matter. The files are in {@code -Dukehi.benchmark.dir}, or in the temporary directory; on tmpfs an fsync has nothing
+ * to do. Run with {@code -prof gc}: it should say 0 B/op, except for what beginning a new log allocates.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -103,7 +103,7 @@ public class LogAppendBenchmark
         throw new IllegalStateException("the flusher failed", thrown);
     }
 
-    /** Room for a whole invocation, and nothing under way. */
+    /** Makes room for a whole invocation, and waits until no write is in progress. */
     @Setup(Level.Invocation)
     public void makeRoom()
     {

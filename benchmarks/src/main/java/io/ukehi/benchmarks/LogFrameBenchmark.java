@@ -24,9 +24,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What framing costs beyond what cannot be saved: {@link #append} puts an entry into a segment in memory, {@link #bare}
- * copies the same bytes into memory of the same size and sums them, and nothing else. One operation is one entry. The
- * rest of the log's work, writing and forcing, is {@link LogAppendBenchmark}'s.
+ * Measures what framing adds to the unavoidable work. {@link #append} puts an entry into a segment in memory.
+ * {@link #bare} only copies the same bytes into memory of the same size and computes their checksum. One operation is
+ * one entry. {@link LogAppendBenchmark} measures the rest of the log's work, writing and syncing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -63,7 +63,7 @@ public class LogFrameBenchmark
         position = FIRST_FRAME;
     }
 
-    /** Room for a whole invocation. */
+    /** Makes room for a whole invocation. */
     @Setup(Level.Invocation)
     public void makeRoom()
     {

@@ -22,8 +22,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * How long a start takes to follow a log of {@value #LOG_BYTES} bytes of frames that lies in memory, beside the bare
- * CRC32C of as many bytes in ranges as long as the frames.
+ * Measures how long a start takes to scan a log in memory that has {@value #LOG_BYTES} bytes of frames. For comparison
+ * it measures the bare CRC32C of as many bytes, in ranges as long as the frames.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 
 /**
- * Three members' rules and logs in one thread, without network and disk: what one sends, the other is told in the same
- * call, but for votes.
+ * Raft and the logs of three members in one thread, without network and disk. A message is delivered within the call
+ * that sends it, except for the messages of an election.
  */
 final class MemoryGroup
 {
@@ -53,13 +53,13 @@ final class MemoryGroup
         }
     }
 
-    /** Time goes on. */
+    /** Advances the time. */
     void pass(final long ns)
     {
         nowNs += ns;
     }
 
-    /** As {@link Raft#propose}, of the leader. */
+    /** Calls {@link Raft#propose} on the leader. */
     long propose(final DirectBuffer payload, final int length)
     {
         return leader.raft.propose(EntryType.COMMAND, payload, 0, length);
@@ -71,13 +71,13 @@ final class MemoryGroup
         return leader.raft.commitIndex();
     }
 
-    /** The rules of the leader. */
+    /** The leader's Raft. */
     Raft leader()
     {
         return leader.raft;
     }
 
-    /** The rules of a member that does not lead. */
+    /** A follower's Raft. */
     Raft follower()
     {
         return nodes[leader == nodes[0] ? 1 : 0].raft;
@@ -106,7 +106,7 @@ final class MemoryGroup
         }
     }
 
-    /** The leader first, so that what it sends is acknowledged in the same round, and last, so that it commits. */
+    /** The leader runs first, so that what it sends is acknowledged in the same round, and last, so that it commits. */
     void cycle()
     {
         for (final Node node : nodes)
@@ -188,7 +188,7 @@ final class MemoryGroup
         @Override
         public void onRoleChange(final Role role, final long newTerm, final int leaderId)
         {
-            // Asked for instead.
+            // The benchmark polls for this instead.
         }
 
         @Override

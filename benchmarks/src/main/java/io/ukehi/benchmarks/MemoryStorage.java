@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A disk that costs nothing: what is measured over it is everything but the disk. Memory that was closed or deleted is
- * used again, so that after the first rounds no page is touched for the first time.
+ * A disk that costs nothing, so that a benchmark measures everything but the disk. Memory that was closed or deleted is
+ * reused, so that after the first rounds no page is touched for the first time.
  */
 final class MemoryStorage implements Storage
 {
@@ -97,7 +97,7 @@ final class MemoryStorage implements Storage
         @Override
         public void write(final int offset, final int length)
         {
-            // It is where it belongs already.
+            // The bytes are already in their place.
         }
 
         @Override
@@ -115,7 +115,7 @@ final class MemoryStorage implements Storage
         @Override
         public void close()
         {
-            // The memory is the storage's.
+            // The storage owns the memory.
         }
     }
 }

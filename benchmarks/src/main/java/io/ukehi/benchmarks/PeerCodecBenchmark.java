@@ -116,7 +116,7 @@ public class PeerCodecBenchmark
         return sum;
     }
 
-    /** Uses what it is told, so that none of it is optimised away. */
+    /** Consumes what it is given, so that none of it is optimised away. */
     private void use(final Message told)
     {
         sum += told.peerId + told.term + told.sequence + told.offset + told.length + (

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The commit path of three nodes in one thread, without network and disk: a command is proposed, framed, sent to two
- * followers, verified and appended there, acknowledged, and committed. What is measured is the rules and the log, three
+ * followers, verified and appended there, acknowledged, and committed. What is measured is Raft and the log, three
  * times.
  */
 @State(Scope.Benchmark)

@@ -7,26 +7,26 @@ import java.util.Locale;
 import java.util.Properties;
 
 /**
- * Scores of a run, each divided by the score of the reference loop in the same run, beside the ratios that are stored.
- * A stored line is a ratio and how many times that is too much:
+ * Compares the scores of a run with stored ratios. Each score is divided by the score of the reference loop in the same
+ * run. A stored line has a ratio, and the factor by which a run may exceed it:
  * <pre>
  *   LogFrameBenchmark.append-size-64 = 0.043 1.5
  * </pre>
  */
 final class RatioCheck
 {
-    /** Too much, where nothing is stored. */
+    /** The factor by which a run may exceed a ratio, if none is stored. */
     static final double TOLERANCE_DEFAULT = 1.5;
 
     /**
-     * From here on something allocates that must not: below, it is the harness, which allocates a little in each
-     * iteration, however few operations there are in it.
+     * From this rate of allocation on, a benchmark counts as allocating. Less than that comes from the harness, which
+     * allocates a little in each iteration, however few operations it has.
      */
     private static final double LEAST_BYTES = 1;
     private static final double LEAST_MEGABYTES_PER_SECOND = 4;
 
     /**
-     * What became of one benchmark.
+     * The result of one benchmark.
      *
      * @param name              as stored.
      * @param score             nanoseconds of an operation, of the best iteration.
@@ -86,7 +86,7 @@ final class RatioCheck
         return parts.length > which ? Double.parseDouble(parts[which]) : otherwise;
     }
 
-    /** Whether it takes clearly longer than it did; never where nothing is stored. */
+    /** Whether the benchmark is clearly slower than its stored ratio; false if none is stored. */
     boolean isSlower(final Score score)
     {
         return ratio(score) > tolerance(score.name()) * storedRatio(score.name());

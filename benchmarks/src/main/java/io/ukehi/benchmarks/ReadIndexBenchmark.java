@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Reads without an entry in the log, among three members in one thread: what finding out costs, from which state on a
+ * Measures reads without a log entry, among three members in one thread: what it costs to find the index from which a
  * read may be answered. Run with {@code -prof gc}: it should say 0 B/op.
  */
 @State(Scope.Benchmark)

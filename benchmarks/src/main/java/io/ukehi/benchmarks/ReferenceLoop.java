@@ -15,9 +15,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What others are divided by, in the same run, so that a slow machine, or a slow hour of it, is no slow code: a copy of
- * 4 KiB and a sum over them in which each step waits for the one before. Nothing of Ukehi is in it, and it must stay as
- * it is: a change makes all stored ratios void.
+ * The loop by whose time the other benchmarks of the same run are divided, so that a slow machine or a slow hour does
+ * not look like slow code. It copies 4 KiB and sums them, with each step depending on the one before. It contains
+ * nothing of Ukehi. Do not change it: that would invalidate all stored ratios.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -34,7 +34,7 @@ public class ReferenceLoop
     private final UnsafeBuffer to = new UnsafeBuffer(BufferUtil.allocateDirectAligned(LENGTH, 64));
     private long sum;
 
-    /** Bytes that are not all alike. */
+    /** Fills the memory with bytes that are not all alike. */
     @Setup
     public void fill()
     {

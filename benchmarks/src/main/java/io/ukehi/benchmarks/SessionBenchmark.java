@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What exactly-once costs before a command is in the log: finding its session, and a command that was applied before,
- * which is answered with the reply that was kept. Run with {@code -prof gc}: it should say 0 B/op.
+ * Measures what exactly-once costs before a command is in the log: finding its session, and answering a repeated
+ * command with the stored reply. Run with {@code -prof gc}: it should say 0 B/op.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -32,7 +32,7 @@ public class SessionBenchmark
 {
     private static final int FIRST_CLIENT = 1_000;
 
-    /** Sessions there are; each in turn, with a step that no cache line holds two of. */
+    /** The number of sessions. They are used in turn, with a step so large that no two share a cache line. */
     @Param({"1", "128", "4096"})
     private int sessions;
 
@@ -76,14 +76,14 @@ public class SessionBenchmark
         return at;
     }
 
-    /** By the id that a command names. */
+    /** Finds a session by the id that a command names. */
     @Benchmark
     public SessionState find()
     {
         return sole.replica().sessions().get(ids[next()]);
     }
 
-    /** By the name that its client has given itself. */
+    /** Finds a session by the name that its client has given itself. */
     @Benchmark
     public SessionState findByClient()
     {

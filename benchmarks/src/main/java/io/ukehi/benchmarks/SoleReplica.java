@@ -22,12 +22,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A replica that is alone in its group, with its log in memory, and the sessions of clients that know their numbers:
- * what a node does with a command once it has it, and nothing of network, disk and threads.
+ * A replica that is alone in its group, with its log in memory and with sessions of clients. It does what a node does
+ * with a command that has arrived, without network, disk and threads.
  */
 final class SoleReplica implements ReplicaListener
 {
-    /** Bytes before the user's in the payload of a session's command. */
+    /** The number of bytes before the user's payload in a session's command. */
     static final int BLOCK_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
 
     private static final int ID = 1;
@@ -56,7 +56,7 @@ final class SoleReplica implements ReplicaListener
             new LogConfig().segmentLength(SEGMENT_LENGTH).durability(Durability.ASYNC).logId(ID), () -> nowNs);
     }
 
-    /** A replica over the log as it is, whose state is empty, before it is started. */
+    /** Creates a replica with an empty state over the present log, and does not start it. */
     Replica newReplica(final StateMachine stateMachine)
     {
         replica = new Replica(
@@ -96,7 +96,7 @@ final class SoleReplica implements ReplicaListener
         }
     }
 
-    /** Opens a client's session; its id. */
+    /** Opens a client's session, and returns its id. */
     long open(final long clientId)
     {
         openedSessionId = 0;
@@ -112,7 +112,7 @@ final class SoleReplica implements ReplicaListener
         replica.onCycle(nowNs, nowNs);
     }
 
-    /** A whole cycle, and what the log's flusher has to do. */
+    /** Runs a whole cycle, and the work of the log's flusher. */
     void cycle()
     {
         begin();
@@ -133,7 +133,7 @@ final class SoleReplica implements ReplicaListener
      * Proposes a command of a session.
      *
      * @param payload  its first {@link #BLOCK_LENGTH} bytes are filled in here.
-     * @param sequence whose replies before it the client has.
+     * @param sequence the command's number. The client has the replies to all earlier commands.
      * @return as {@link io.ukehi.internal.replica.SessionGate#propose}.
      */
     long propose(
@@ -142,7 +142,7 @@ final class SoleReplica implements ReplicaListener
         return propose(clientId, sessionId, sequence, sequence, payload, length);
     }
 
-    /** The same; the client does not have the replies from a sequence on. */
+    /** The same, for a client that lacks the replies from {@code firstUnanswered} on. */
     long propose(
         final long clientId,
         final long sessionId,
@@ -157,7 +157,7 @@ final class SoleReplica implements ReplicaListener
         return replica.gate().propose(clientId, payload, 0, BLOCK_LENGTH + length);
     }
 
-    /** Gives up what is applied, and lets the flusher make the next segment: where nothing is measured. */
+    /** Purges the applied entries, and lets the flusher make the next segment. Call it outside the measurement. */
     void makeRoom()
     {
         log.purgeTo(replica.appliedIndex());
@@ -209,13 +209,13 @@ final class SoleReplica implements ReplicaListener
     @Override
     public void onRecovered()
     {
-        // Asked for instead.
+        // The benchmark polls for this instead.
     }
 
     @Override
     public void onRoleChange(final Role role, final long term, final int leaderId)
     {
-        // Asked for instead.
+        // The benchmark polls for this instead.
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a fencing token costs: for one thread alone, as a node issues them, and where two contend for the next. */
+/** Measures issuing a fencing token: on one thread, as a node does, and with two threads that contend. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -27,7 +27,7 @@ public class TokenBenchmark
     private FencingTokenState tokens;
     private long term;
 
-    /** Issues are counted per term: a new one keeps a long run from using it up. */
+    /** A term has a limited number of tokens. A new term keeps a long run from using them up. */
     @Setup(Level.Iteration)
     public void begin()
     {

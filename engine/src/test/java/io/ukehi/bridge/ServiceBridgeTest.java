@@ -65,7 +65,7 @@ class ServiceBridgeTest
         driver.close();
     }
 
-    /** Small terms, so that a short snapshot fills its pipe. */
+    /** Small term buffers, so that a short snapshot fills its pipe. */
     private ClusteredServiceContainer.Context context()
     {
         return new ClusteredServiceContainer.Context().aeron(driver.aeron()).errorHandler(errors::add)
@@ -190,7 +190,7 @@ class ServiceBridgeTest
         assertArrayEquals(GatewayProtocol.MAGIC, tester.apply(greeting.byteArray()));
         final GatewayProtocol out = new GatewayProtocol();
         final int length = out.open(-2, -1, 102, "aeron:ipc", "ann".getBytes());
-        IntStream.range(0, length).forEach(cut -> apply(out.buffer, cut));
+        IntStream.range(0, length).forEach(prefix -> apply(out.buffer, prefix));
         assertEquals(List.of(), service().events);
         assertEquals(2 * length, errors.size());
         apply(out.buffer, length);

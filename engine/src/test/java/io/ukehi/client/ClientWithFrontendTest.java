@@ -47,7 +47,7 @@ class ClientWithFrontendTest implements IdleStrategy
     private Aeron aeron;
     private UkehiClient client;
 
-    /** A gateway behind which every command is committed at once. */
+    /** A frontend behind which every command is committed at once. */
     private static final class Member extends KeepingHandler implements AutoCloseable
     {
         private final DropCounters drops = new DropCounters();

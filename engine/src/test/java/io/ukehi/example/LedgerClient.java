@@ -68,7 +68,7 @@ public final class LedgerClient implements AutoCloseable
         command.putLong(3 * Long.BYTES, amount, Ledger.ORDER);
     }
 
-    /** The fast way: many transfers of 1 under way at a time, and nothing allocated for any of them. */
+    /** The fast way: many transfers of 1 in flight at a time, and nothing allocated for any of them. */
     void transferMany(final long account, final long receiver, final int count)
     {
         encode(Ledger.TRANSFER, account, receiver, 1);

@@ -5,7 +5,7 @@ import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
 
-/** Transfers that cost a fee from version 1 of the rules on. */
+/** Transfers that cost a fee from state machine version 1 on. */
 abstract class TransferRules implements StateMachine
 {
     @Override

@@ -96,7 +96,7 @@ final class TutorialCluster implements AutoCloseable
 
     /**
      * Runs a client to its end, and kills the leader while it is at work. The leader stands still first, so that the
-     * client has commands under way that it must send again.
+     * client has commands in flight that it must send again.
      *
      * @param progress of the client: a line whose second group is the leader.
      * @return what the client has printed.

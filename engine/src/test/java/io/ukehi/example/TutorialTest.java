@@ -87,7 +87,7 @@ class TutorialTest
         final Matcher counts = COUNTS.matcher(String.join("\n", lines));
         assertTrue(counts.find(), lines::toString);
         assertEquals(TRANSFERS, Integer.parseInt(counts.group(1)));
-        assertTrue(Integer.parseInt(counts.group(4)) > 0, "nothing was under way when the leader was killed");
+        assertTrue(Integer.parseInt(counts.group(4)) > 0, "nothing was in flight when the leader was killed");
         assertTrue(lines.containsAll(List.of(
             "account 1 has " + (TRANSFERS + 100), "account 1 has 100", "account 2 has " + TRANSFERS,
             "a transfer of 101 is refused for insufficient funds: true")), lines::toString);

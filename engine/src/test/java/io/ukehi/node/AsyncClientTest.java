@@ -203,7 +203,7 @@ class AsyncClientTest
     }
 
     @Test
-    void shouldEndAnotherCallWhenManyCallbacksWaitForCallsBehindIt() throws Exception
+    void shouldEndAnotherCallWhenManyCallbacksWaitForCallsAfterIt() throws Exception
     {
         client = AsyncClient.connect(start(1));
         gate.drainPermits();

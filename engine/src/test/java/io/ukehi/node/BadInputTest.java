@@ -79,7 +79,7 @@ class BadInputTest
         }
     }
 
-    /** Patient, so that a slow machine does not elect a leader where none is needed. */
+    /** Long timeouts, so that a slow machine does not elect a leader where none is needed. */
     private TestCluster cluster() throws Exception
     {
         return new TestCluster(directory, 3).settings(context -> context
@@ -111,7 +111,7 @@ class BadInputTest
     }
 
     @Test
-    void shouldCountAndDropWhatIsNotForItOrNotSound() throws Exception
+    void shouldCountAndDropWhatIsNotForItOrNotValid() throws Exception
     {
         try (TestCluster cluster = cluster(); Intruder intruder = new Intruder(directory.resolve("intruder")))
         {

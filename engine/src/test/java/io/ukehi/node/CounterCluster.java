@@ -127,7 +127,7 @@ final class CounterCluster implements AutoCloseable
             .filter(argument -> PASSED_ON.stream().anyMatch(argument::startsWith))
             .forEach(command::add);
         command.addAll(List.of(
-            // With more processes than processors, compilers and collectors of those that start hold up all others.
+            // With more processes than CPUs, compilers and collectors of those that start hold up all others.
             "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
             "-cp", System.getProperty("java.class.path"), program.getName(),
             Integer.toString(id), isJoining ? address(id) : members(), data(id).toString(),

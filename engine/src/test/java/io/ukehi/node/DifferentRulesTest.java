@@ -34,7 +34,7 @@ class DifferentRulesTest
     @TempDir
     private Path directory;
 
-    /** The version of the rules that a member is started with next. */
+    /** The state machine version that a member is started with next. */
     private final int[] versions = {0, 1, 1, 1};
 
     /** Counts by as much as its version says. */
@@ -215,7 +215,7 @@ class DifferentRulesTest
     }
 
     @Test
-    void shouldEndTheMemberWithOtherRulesAndAgainWhenItIsStartedWithThatState() throws Exception
+    void shouldEndTheMemberWithAnotherVersionAndAgainWhenItIsStartedWithThatState() throws Exception
     {
         versions[3] = 2;
         try (TestCluster cluster = cluster().start())
@@ -236,7 +236,7 @@ class DifferentRulesTest
     }
 
     @Test
-    void shouldAnswerAllTheWhileWhenMembersAreUpgradedOneByOneAndACommandChangesTheRules() throws Exception
+    void shouldAnswerAllTheWhileWhenMembersAreUpgradedOneByOneAndACommandChangesTheVersion() throws Exception
     {
         try (TestCluster cluster = cluster().start())
         {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Eight clients count, each with many increments under way, while one leader after another is killed: how many
+ * Eight clients count, each with many increments in flight, while one leader after another is killed: how many
  * increments and kills is for {@code ukehi.increments} and {@code ukehi.kills} to say.
  */
 @Tag("process")
@@ -140,7 +140,7 @@ class ExactlyOnceProcessTest
             assertEquals(0, unknown.get());
             assertEquals(INCREMENTS, committed.get());
             assertEquals(INCREMENTS + 1, reply.getLong(0), "the counter, this question counted");
-            assertTrue(resent.get() > 0, "nothing was under way when a leader was killed");
+            assertTrue(resent.get() > 0, "nothing was in flight when a leader was killed");
         }
     }
 }

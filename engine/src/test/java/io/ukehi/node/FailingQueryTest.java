@@ -185,7 +185,7 @@ class FailingQueryTest
     }
 
     @Test
-    void shouldCutTheReasonBetweenCharactersWhenItIsLong() throws Exception
+    void shouldTruncateTheReasonBetweenCharactersWhenItIsLong() throws Exception
     {
         final QueryResult result = start(1).query(bytes("\u20ac".repeat(10_000))).join();
         assertTrue(result.failure().endsWith("\u20ac..."), result.failure());

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * second) to say. Each attack comes in {@code ukehi.hostile.rounds}, with two seconds of peace before each, so that
  * what else the machine does falls on both alike. The other client's 99th percentile may double, and beyond that grow
  * by {@code ukehi.hostile.slackMs}, which is 0 where the machine does nothing else. What the hostile client does itself
- * would be done on another machine: here its threads get what processor time the others leave.
+ * would be done on another machine: here its threads get what CPU time the others leave.
  */
 @Tag("cluster")
 @Tag("long")
@@ -236,7 +236,7 @@ class HostileClientTest
         }
         catch (final IOException ex)
         {
-            System.out.println("no chrt: the hostile client takes processor time from the others");
+            System.out.println("no chrt: the hostile client takes CPU time from the others");
         }
     }
 
@@ -289,7 +289,7 @@ class HostileClientTest
                 shouldHardlyNotice("subscriptions", worker, round -> subscribeWithoutEnd(hostile));
                 shouldHardlyNotice(
                     "connects", worker, round -> connectWithoutEnd(leader, hostile, round * CONNECTS / ROUNDS));
-                // No leak: what was opened for the hostile one is closed, in the gateway and in the driver.
+                // No leak: what was opened for the hostile one is closed, in the frontend and in the driver.
                 Await.await(() -> publicationsOf(leader) <= publications);
                 assertEquals(worker.finish(), worker.committed + OWN_COMMANDS, "nothing was applied twice");
             }

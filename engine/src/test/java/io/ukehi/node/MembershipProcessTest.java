@@ -57,7 +57,7 @@ class MembershipProcessTest
     private CounterCluster cluster;
     private CounterLoad load;
 
-    /** A process may take longer to start than a leader has patience. */
+    /** A process may take longer to start than a leader waits for it. */
     private static AdminAnswer done(final Supplier<AdminAnswer> request)
     {
         AdminAnswer answer = request.get();

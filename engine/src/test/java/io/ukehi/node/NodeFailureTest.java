@@ -99,15 +99,15 @@ class NodeFailureTest
             assertEquals(CommandOutcome.COMMITTED, outcome(leader, 1));
             machines[id].isMortal = true;
             final CompletableFuture<CommandResult> poisoned = submit(leader, POISON_LENGTH);
-            final List<CompletableFuture<CommandResult>> behind = new ArrayList<>();
+            final List<CompletableFuture<CommandResult>> later = new ArrayList<>();
             for (int i = 0; i < 10; i++)
             {
-                behind.add(submit(leader, 1));
+                later.add(submit(leader, 1));
             }
             assertEquals(CommandOutcome.UNKNOWN, poisoned.get(10, TimeUnit.SECONDS).outcome());
-            for (final CompletableFuture<CommandResult> future : behind)
+            for (final CompletableFuture<CommandResult> future : later)
             {
-                assertTrue(isEndedUncommitted(future), "each behind it ends");
+                assertTrue(isEndedUncommitted(future), "each after it ends");
             }
             Await.await(() -> NodeRole.STOPPED == leader.role());
             assertInstanceOf(StateMachineException.class, leader.failure());

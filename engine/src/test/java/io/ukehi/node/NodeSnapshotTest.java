@@ -147,7 +147,7 @@ class NodeSnapshotTest
     }
 
     @Test
-    void shouldCatchUpByASnapshotAndTheLogBehindItWhenTheLogWasGivenUp() throws Exception
+    void shouldCatchUpByASnapshotAndTheLogAfterItWhenTheLogWasGivenUp() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3))
         {
@@ -164,7 +164,7 @@ class NodeSnapshotTest
             putAll(leader, "c", 500);
             Await.await(() -> back.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
-            assertTrue(back.counter(NodeCounters.Kind.FIRST_INDEX) > 1_000, "it began behind a snapshot");
+            assertTrue(back.counter(NodeCounters.Kind.FIRST_INDEX) > 1_000, "it began after a snapshot");
             assertTrue(leader.counter(NodeCounters.Kind.SNAPSHOT_SENT_BYTES) > 500_000);
             for (int id = 1; id <= 3; id++)
             {

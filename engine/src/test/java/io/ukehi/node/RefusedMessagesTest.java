@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A message that the consensus rules refuse reaches the operator. */
+/** A message that the consensus algorithm refuses reaches the operator. */
 @Timeout(60)
 class RefusedMessagesTest
 {

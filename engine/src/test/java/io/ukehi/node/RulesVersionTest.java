@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members are upgraded one after the other to a program with other rules. */
+/** Members are upgraded one after the other to a program with another state machine version. */
 @Tag("aeron")
 @Timeout(120)
 class RulesVersionTest
 {
-    /** Adds each number so often as the version of the rules says, and once more. */
+    /** Adds each number so often as the state machine version says, and once more. */
     private static final class Sum implements StateMachine
     {
         private final int known;
@@ -88,13 +88,13 @@ class RulesVersionTest
     private Path directory;
     private final int[] programs = new int[4];
     private final Sum[] sums = new Sum[4];
-    private final long[] runId = new long[1];
+    private final long[] incarnation = new long[1];
 
     private NodeContext configure(final NodeContext context)
     {
         final int id = context.memberId();
         sums[id] = new Sum(programs[id]);
-        return context.stateMachine(sums[id]).clusterIncarnation(runId[0]);
+        return context.stateMachine(sums[id]).clusterIncarnation(incarnation[0]);
     }
 
     private static void add(final UkehiNode leader, final long number)
@@ -118,7 +118,7 @@ class RulesVersionTest
     }
 
     @Test
-    void shouldFollowNewRulesOnceAllMembersKnowThem() throws Exception
+    void shouldFollowANewVersionOnceAllMembersKnowIt() throws Exception
     {
         try (TestCluster cluster = new TestCluster(directory, 3).settings(this::configure))
         {
@@ -146,7 +146,7 @@ class RulesVersionTest
     }
 
     @Test
-    void shouldKeepTheRulesWhenAMemberGoesOnAlone() throws Exception
+    void shouldKeepTheVersionWhenAMemberGoesOnAlone() throws Exception
     {
         Arrays.fill(programs, 1);
         try (TestCluster cluster = new TestCluster(directory, 3).settings(this::configure))
@@ -162,7 +162,7 @@ class RulesVersionTest
             final Path data = directory.resolve("node-1");
             try (FileStorage storage = FileStorage.open(data))
             {
-                runId[0] = QuorumRecovery.recover(
+                incarnation[0] = QuorumRecovery.recover(
                     data, storage, WalReader.inspect(storage).identity()).incarnation();
             }
             programs[1] = 1;
@@ -173,7 +173,7 @@ class RulesVersionTest
     }
 
     @Test
-    void shouldBeginWithTheRulesOfTheProgram() throws Exception
+    void shouldBeginWithTheVersionOfTheProgram() throws Exception
     {
         programs[1] = 4;
         try (TestCluster cluster = new TestCluster(directory, 1).settings(this::configure))

@@ -137,7 +137,7 @@ class SecurityTest
         return client(name).endpoints("1=127.0.0.1:" + port);
     }
 
-    /** By HTTP, which shares its port with the agreements on keys. */
+    /** By HTTP, which shares its port with the key exchange. */
     private String page(final String path)
     {
         try (InputStream in = URI.create("http://localhost:" + clientPort(1) + path).toURL().openStream())

@@ -35,12 +35,12 @@ class StageTest
     private final long[] timesNs = new long[Stage.values().length];
     private StageMarks marks;
     private int acks;
-    /** When the commands that are under way were sent: none comes back before that. */
+    /** When the commands that are in flight were sent: none comes back before that. */
     private long sentNs;
     private int ended;
     private int checked;
 
-    @ParameterizedTest(name = "{0} members, {1}, {2} under way")
+    @ParameterizedTest(name = "{0} members, {1}, {2} in flight")
     @CsvSource({"1,ASYNC,1", "3,ASYNC,1", "3,ASYNC,64", "3,BATCH,64", "5,ASYNC,64"})
     void shouldPassEveryStageInOrder(final int size, final Durability durability, final int window) throws Exception
     {

@@ -37,7 +37,7 @@ final class Acknowledgements
             {
                 counts[(int)((offsetNs - FROM_NS) / BUCKET_NS)]++;
             }
-            // One that ends before the kill says nothing about it.
+            // A silence that ends before the kill says nothing about the failover.
             if (i > 0 && offsetNs > 0)
             {
                 silenceNs = Math.max(silenceNs, timesNs[i] - timesNs[i - 1]);

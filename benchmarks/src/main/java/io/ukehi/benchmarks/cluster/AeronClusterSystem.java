@@ -36,8 +36,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Aeron Cluster with the best settings that were found for it on two cores: everything yields but the archive, which
  * sleeps a microsecond. ASYNC is sync level 0, BATCH and EVERY are sync level 1.
  * <p>
- * With one driver for all, what would collide on it has a number for each member: streams of IPC channels, archives,
- * and the cluster id, by which a service finds the counters of its consensus module.
+ * If all members share one driver, each member gets its own numbers for what would collide there: streams of IPC
+ * channels, archives, and the cluster id, by which a service finds the counters of its consensus module.
  */
 final class AeronClusterSystem implements EchoSystem
 {

@@ -28,7 +28,7 @@ final class BridgedSystem implements EchoSystem
 
     BridgedSystem(final String title)
     {
-        ukehi = new UkehiSystem(title, UkehiSystem.Tap.PUSH);
+        ukehi = new UkehiSystem(title, UkehiSystem.Feed.PUSH);
     }
 
     @Override
@@ -46,7 +46,7 @@ final class BridgedSystem implements EchoSystem
     @Override
     public Member launchMember(final ClusterSettings settings, final int memberId)
     {
-        // The echo's snapshot is one number, and the benchmarks touch all terms in advance.
+        // The echo's snapshot is one number, and the benchmarks touch all term buffers in advance.
         final ClusteredServiceContainer.Context service = new ClusteredServiceContainer.Context()
             .snapshotChannel("aeron:ipc?term-length=64k");
         return UkehiNode.launch(ukehi.memberContext(settings, memberId)

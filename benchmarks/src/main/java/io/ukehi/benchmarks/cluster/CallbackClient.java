@@ -12,7 +12,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 /** The client of a system that answers on threads of its own. It brings the answers to the load generator's thread. */
 abstract class CallbackClient implements EchoClient
 {
-    /** Most commands under way. The ring has room for all their ends. */
+    /** The most commands in flight. The ring has room for the results of all of them. */
     static final int LIMIT = 16 * 1024;
 
     private static final int ECHO = 1;

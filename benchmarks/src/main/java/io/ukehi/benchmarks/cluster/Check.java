@@ -12,9 +12,9 @@ import java.util.Properties;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The few ratios that matter, of Ukehi to a raw Aeron echo in the same run, against those stored when they were last
- * looked at ({@code check-baseline.properties}). Ratios move with the machine far less than times do; what is clearly
- * worse, by half, fails.
+ * Compares the most important ratios of Ukehi to a raw Aeron echo in the same run with the stored ones in
+ * {@code check-baseline.properties}. Ratios depend on the machine far less than times do. The check fails if a ratio is
+ * more than 1.5 times the stored one.
  */
 final class Check
 {

@@ -36,7 +36,7 @@ public final class ClusterBenchmark implements Callable<Integer>
 {
     static final String AERON_DIRECTORY = "/dev/shm/ukehi-bench-" + ProcessHandle.current().pid();
 
-    /** Not a power of two, as batches tend to be: each place in a batch has its turn. */
+    /** Batches tend to be powers of two. This is not one, so that each place in a batch is sampled. */
     private static final String STAGES_EVERY = "7";
     private static final int STALL_S = 10;
     private static final int LONGEST_WARM_UP_S = 60;
@@ -57,14 +57,14 @@ public final class ClusterBenchmark implements Callable<Integer>
     private List<ClusterSettings.Layout> layouts;
 
     @Option(names = "--durability", split = ",", defaultValue = "ASYNC,BATCH",
-        description = "Of the logs: ${COMPLETION-CANDIDATES}.")
+        description = "The durability of the logs: ${COMPLETION-CANDIDATES}.")
     private List<Durability> durabilities;
 
     @Option(names = "--length", split = ",", defaultValue = "64", description = "Bytes of a command, 8 or more.")
     private List<Integer> lengths;
 
     @Option(names = "--outstanding", split = ",", defaultValue = "1,2048",
-        description = "Closed loop: commands under way; many give the highest rate. 0 for no closed loop.")
+        description = "Closed loop: commands in flight; many give the highest rate. 0 for no closed loop.")
     private List<Integer> outstanding;
 
     @Option(names = "--rate", split = ",", defaultValue = "100000,300000",
@@ -94,8 +94,8 @@ public final class ClusterBenchmark implements Callable<Integer>
     private boolean isProcessEach;
 
     @Option(names = "--directory", split = ",", defaultValue = "ukehi-data",
-        description = "Of the logs, which come and go in a directory " + LOGS_NAME + " within it. Several, on disks " +
-            "of their own, are for one member each.")
+        description = "The logs are created and deleted in a subdirectory " + LOGS_NAME + ". If you name several " +
+            "directories, on disks of their own, each member gets one.")
     private List<Path> directories;
 
     @Option(names = "--model-fsync", paramLabel = "MICROSECONDS",
@@ -132,7 +132,7 @@ public final class ClusterBenchmark implements Callable<Integer>
     private int kills;
 
     @Option(names = "--idle-share",
-        description = "Print the processor time of members without a client, instead. --warmup and --seconds are " +
+        description = "Print the CPU time of members without a client, instead. --warmup and --seconds are " +
             IdleShare.DEFAULT_S + " then.")
     private boolean isIdleShare;
 
@@ -157,10 +157,10 @@ public final class ClusterBenchmark implements Callable<Integer>
     private CommandSpec spec;
 
     private final ResultTable table = new ResultTable();
-    /** Of all rounds, by scenario and system. */
+    /** The stage times of all rounds, by scenario and system. */
     private final Map<Scenario, Map<String, StageTimes>> stageSums = new HashMap<>();
 
-    /** Ends the process with the command's exit code. */
+    /** Exits with the command's exit code. */
     public static void main(final String[] args)
     {
         final CommandLine commandLine = new CommandLine(new ClusterBenchmark());
@@ -316,7 +316,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         rounds = 3;
     }
 
-    /** Before anything of the engine looks whether stages are marked. */
+    /** This must be set before the engine first checks whether stages are marked. */
     private void prepareStages()
     {
         if (isCheck || isIdleShare || isProcessEach || kills > 0)
@@ -402,7 +402,9 @@ public final class ClusterBenchmark implements Callable<Integer>
             logDirectories(), AERON_DIRECTORY, basePort, electionTimeoutMs, disk());
     }
 
-    /** Emptied for each cluster: never what the user named, who may have other things there. */
+    /**
+     * This is emptied for each cluster. So it is never the directory that the user named, which may hold other files.
+     */
     private List<Path> logDirectories()
     {
         return null != disk() ? List.of(Path.of(AERON_DIRECTORY + "-logs")) :
@@ -444,7 +446,7 @@ public final class ClusterBenchmark implements Callable<Integer>
             WarmUp.fixed(leastNs) : WarmUp.untilQuiet(leastNs, TimeUnit.SECONDS.toNanos(longestS));
     }
 
-    /** One that fails to find a leader now and then, as Aeron Cluster does, must not cost the rounds before. */
+    /** A system that now and then finds no leader, as Aeron Cluster does, must not waste the earlier rounds. */
     private EchoCluster launch(final EchoSystem system, final ClusterSettings settings) throws Exception
     {
         try

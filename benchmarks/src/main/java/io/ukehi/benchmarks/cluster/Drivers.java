@@ -10,9 +10,9 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
 
 /**
- * Media drivers, alike for every system. Lengths are set as Aeron's own system properties, since each system launches
- * drivers of its own: datagrams of 8 KiB, windows and socket buffers of 2 MiB, the best that were found for Aeron
- * Cluster on loopback, and terms whose pages are touched before anything is sent.
+ * Media drivers with the same settings for every system. Each system launches its own drivers, so lengths are set as
+ * Aeron's system properties. Datagrams have 8 KiB, and windows and socket buffers 2 MiB, which were the best values
+ * found for Aeron Cluster on loopback. The pages of term buffers are touched before anything is sent.
  */
 final class Drivers
 {
@@ -35,9 +35,9 @@ final class Drivers
     }
 
     /**
-     * Before anything of Aeron is used. What the user has set stays, and with {@value #DEFAULTS} all does.
+     * Call this before Aeron is first used. It keeps what the user has set. With {@value #DEFAULTS} it sets nothing.
      *
-     * @param isLoopback false between hosts, where a network would cut long datagrams into fragments.
+     * @param isLoopback false between hosts, where a network would split long datagrams into fragments.
      */
     static void setProperties(final boolean isLoopback)
     {
@@ -59,7 +59,7 @@ final class Drivers
         return context(settings, memberId, mode, new DriverSockets());
     }
 
-    /** Aeron Cluster is neither faster nor slower for sockets that are read sparingly: all have them. */
+    /** Reading sockets sparingly makes Aeron Cluster neither faster nor slower, so all systems do it. */
     static MediaDriver.Context context(
         final ClusterSettings settings, final int memberId, final ThreadingMode mode, final DriverSockets sockets)
     {

@@ -18,7 +18,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 
-/** A cluster that runs, in this process or one for each member, and a client of it. */
+/** A running cluster and a client of it. The members run in this process, or each in its own. */
 final class EchoCluster implements EchoClient
 {
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -27,11 +27,11 @@ final class EchoCluster implements EchoClient
     private final ClusterSettings settings;
     private final List<EchoSystem.Member> members = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
-    /** Null where each member has its own. */
+    /** Null if each member has its own driver. */
     private SharedDriver driver;
     private AgentRunner membersRunner;
     private EchoClient client;
-    /** A driver that the client's thread runs has run since anybody sent anything. */
+    /** Whether the driver, which the client's thread runs, has run since the last message was sent. */
     private boolean isDriverDone;
 
     private EchoCluster(final EchoSystem system, final ClusterSettings settings)
@@ -172,7 +172,7 @@ final class EchoCluster implements EchoClient
             final int memberWork = members.get(i).invoke();
             if (memberWork > 0)
             {
-                // What it has sent is on its way, and there, before the next one is asked.
+                // The driver delivers what this member has sent before the next member is invoked.
                 work += memberWork + invokeDriver();
                 isDriverDone = null != driver;
             }

@@ -10,10 +10,10 @@ import io.ukehi.log.Durability;
  */
 interface EchoSystem
 {
-    /** As it is called in tables. */
+    /** The system's name in tables. */
     String title();
 
-    /** How many members it has of those that are asked for. */
+    /** How many members the system runs if this many are asked for. */
     default int memberCount(final ClusterSettings settings)
     {
         return settings.nodes();

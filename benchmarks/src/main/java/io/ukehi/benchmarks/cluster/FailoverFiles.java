@@ -16,8 +16,8 @@ import org.knowm.xchart.XYChart;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
 /**
- * What became of the kills: {@code failover.json}, a line for each kill with its gap and the acknowledgements around
- * it, and a picture of the kill of each system whose gap is the median one.
+ * Writes the results of the kills. {@code failover.json} has a line for each kill, with its gap and the
+ * acknowledgements around it. A picture shows, for each system, the kill with the median gap.
  */
 final class FailoverFiles
 {
@@ -38,7 +38,7 @@ final class FailoverFiles
         return kills.get(kills.size() / 2);
     }
 
-    /** Into a directory, which it makes. */
+    /** Writes the files into a directory, which it creates. */
     void write(final Path directory) throws IOException
     {
         Files.createDirectories(directory);
@@ -71,7 +71,8 @@ final class FailoverFiles
         final XYChart chart = Pictures.chart(
             "Acknowledgements around SIGKILL to the leader; a command due each millisecond",
             "milliseconds after the kill", "acknowledgements in " + Acknowledgements.BUCKET_MS + " ms");
-        // What has waited comes all at once when the gap ends; the rest would lie flat on the axis beside it.
+        // The waiting commands are all acknowledged when the gap ends. Beside that peak the rest would lie flat on the
+        // axis.
         chart.getStyler().setYAxisMin(0.0).setYAxisMax(MOST_SHOWN);
         bySystem.keySet().forEach(system ->
         {

@@ -55,7 +55,7 @@ record Floor(double roundTripUs, double fsyncUs)
                 sum.add(times.get());
             }
         }
-        out.printf("a bare force of 4 KiB on this disk%s: p50 %.1f us, p99 %.1f us (%d of them)%n",
+        out.printf("a bare fsync of 4 KiB on this disk%s: p50 %.1f us, p99 %.1f us (%d of them)%n",
             1 == writers ? "" : ", " + writers + " writers at once", sum.getValueAtPercentile(50) / 1e3,
             sum.getValueAtPercentile(99) / 1e3, sum.getTotalCount());
         return sum.getValueAtPercentile(50) / 1e3;

@@ -26,7 +26,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The highest rate of members with different numbers of groups, and the processor time of each kind of thread. A
+ * The highest rate of members with different numbers of groups, and the CPU time of each kind of thread. A
  * program in the same process offers the commands. With one member, the thread that offers a group's commands also runs
  * the group, so that each group has one thread under load.
  */
@@ -58,7 +58,7 @@ final class GroupScaling
 
     /**
      * @param length      of a command in bytes.
-     * @param outstanding commands under way in each group.
+     * @param outstanding commands in flight in each group.
      * @param steps       as of {@link EchoStateMachine}.
      */
     GroupScaling(
@@ -154,7 +154,7 @@ final class GroupScaling
                 }
                 else
                 {
-                    // What was under way has no outcome here.
+                    // The commands that were in flight get no outcome here.
                     node = leaderOf(groupId);
                     offered = committed.get((groupId + 1) * APART);
                 }
@@ -235,7 +235,7 @@ final class GroupScaling
         }
     }
 
-    /** Measures members with so many groups once, on empty directories. */
+    /** Measures members with this number of groups once, on empty directories. */
     void measure(final int groupCount) throws Exception
     {
         EchoCluster.deleteLogs(settings);
@@ -252,8 +252,8 @@ final class GroupScaling
     /** Medians of all rounds. */
     void print(final PrintStream out)
     {
-        out.printf("%n%d members, %s, %d bytes, %d under way in each group, %d steps of work a command; " +
-            "processor time in ns a command%n",
+        out.printf("%n%d members, %s, %d bytes, %d in flight in each group, %d steps of work a command; " +
+            "CPU time in ns a command%n",
             settings.nodes(), settings.durability(), length, outstanding, steps);
         out.printf("%6s %11s %6s %8s %10s %8s %8s %8s %8s%n",
             "groups", "commands/s", "ratio", "leader", "followers", "log", "driver", "load", "rest");

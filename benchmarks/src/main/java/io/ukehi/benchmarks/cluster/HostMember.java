@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true)
 final class HostMember implements Callable<Integer>
 {
-    private static final long PATIENCE_MS = 30_000;
+    private static final long STOP_TIMEOUT_MS = 30_000;
 
     @Option(names = "--id", required = true, description = "The place of this host in --hosts, from 1.")
     private int memberId;
@@ -39,7 +39,7 @@ final class HostMember implements Callable<Integer>
     private int electionTimeoutMs;
 
     @Option(names = "--threading", defaultValue = "SHARED",
-        description = "Of the media driver: SHARED, or SHARED_NETWORK or DEDICATED on a host with many processors.")
+        description = "The media driver's threading: SHARED, or SHARED_NETWORK or DEDICATED with many CPUs.")
     private ThreadingMode threading;
 
     @Mixin
@@ -57,7 +57,7 @@ final class HostMember implements Callable<Integer>
         }
         checkPort(hosts.addressOf(memberId), settings.port(memberId, AeronClusterSystem.ARCHIVE_PORT));
         final AeronClusterSystem system = new AeronClusterSystem(hosts.addresses(), threading);
-        try (StopSignal stop = new StopSignal(PATIENCE_MS))
+        try (StopSignal stop = new StopSignal(STOP_TIMEOUT_MS))
         {
             EchoCluster.deleteLogs(settings);
             final EchoSystem.Member member = system.launchMember(settings, memberId);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of a processor the members of a cluster take that has no client. It counts all threads of their processes.
- * The JVM's compilers work for minutes after a start, so it also prints their part.
+ * Measures how much of a CPU the members of a cluster use when it has no client. It counts all threads of their
+ * processes. The JVM's compilers work for minutes after a start, so it also prints their part.
  */
 final class IdleShare
 {
@@ -48,7 +48,7 @@ final class IdleShare
                 system.title(), system.memberCount(settings),
                 1 == processes.size() ? "one process" : processes.size() + " processes",
                 null == settings.idle() ? "not set" : settings.idle(), measureS, warmupS);
-            out.printf("  all threads together: %.2f %% of a processor%n", cpuNs / percentNs);
+            out.printf("  all threads together: %.2f %% of a CPU%n", cpuNs / percentNs);
             out.printf("  of that, the JVM's compilers: %.2f %%%n", compilersNs / percentNs);
         }
     }
@@ -69,7 +69,7 @@ final class IdleShare
     private static long cpuTimeNs(final List<ProcessHandle> processes)
     {
         return processes.stream().mapToLong(process -> process.info().totalCpuDuration().orElseThrow(() ->
-            new IllegalStateException("process " + process.pid() + " has ended, or its processor time is unknown"))
+            new IllegalStateException("process " + process.pid() + " has exited, or its CPU time is unknown"))
             .toNanos()).sum();
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * One member's disk as a {@link DiskModel} describes it. A thread that forces sleeps, and takes no CPU. Writes wait in
- * one queue, without the bursts that cloud volumes allow for a while. Any thread.
+ * One member's disk as a {@link DiskModel} describes it. A thread that fsyncs sleeps, and takes no CPU. Writes wait in
+ * one queue, without the bursts that cloud volumes allow for a while. Thread-safe.
  */
 final class ModelledDisk
 {

@@ -37,19 +37,20 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Apache Ratis over gRPC. Either the client hands commands to the leader in its own process, as with SOFAJRaft, which
- * spares Ratis the way there and back that the others pay; or it is Ratis's own, and talks gRPC as members do.
+ * Apache Ratis over gRPC, with one of two clients. The first hands commands to the leader in its own process, as with
+ * SOFAJRaft, which spares Ratis the round trip that the others pay. The second is Ratis's own client, which talks gRPC
+ * as the members do.
  * <p>
- * Ratis forces what has been written together, and acknowledges after that; this is BATCH. With its unsafe flush it
- * acknowledges as soon as the entry is in the page cache, and forces behind, on another thread; this is ASYNC. Its
- * asynchronous flush is neither: when a force ends, it takes as durable what has been written until then, which is more
- * than what had been written when the force began.
+ * Ratis fsyncs what has been written together, and acknowledges after that; this is BATCH. With its unsafe flush it
+ * acknowledges as soon as the entry is in the page cache, and fsyncs afterwards, on another thread; this is ASYNC. Its
+ * asynchronous flush is neither: when an fsync ends, it takes as durable what has been written until then, which is
+ * more than what had been written when the fsync began.
  */
 final class RatisSystem implements EchoSystem
 {
     private static final int PORT = 8;
     private static final int LIMIT = CallbackClient.LIMIT;
-    /** Held here, since loggers that nobody holds are forgotten, and their levels with them. */
+    /** The logger is held here, because a logger without a reference is collected and loses its level. */
     private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
 
@@ -142,14 +143,14 @@ final class RatisSystem implements EchoSystem
         RaftServerConfigKeys.Log.setForceSyncNum(properties, LIMIT);
         RaftServerConfigKeys.Log.setQueueElementLimit(properties, 2 * LIMIT);
         RaftServerConfigKeys.Write.setElementLimit(properties, 2 * LIMIT);
-        // Every command's answer is kept for as long, a minute by default: more than the heap that all get.
+        // Ratis keeps each answer for this time. The default of a minute needs more heap than each system gets.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
-        // So are the entries of segments, as objects.
+        // It also keeps the entries of segments in the heap, as objects.
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
-        // By default 150 and 300 ms. Longer is slower: who sends to a follower misses being woken if that happens while
-        // it is about to wait, and then waits for half the shortest timeout, when a heartbeat is due.
+        // The defaults are 150 and 300 ms. Longer timeouts make Ratis slower: the sender to a follower can miss a
+        // wake-up just before it waits, and then waits for half the shortest timeout, until a heartbeat is due.
         if (settings.electionTimeoutMs() > 0)
         {
             final int timeoutMs = settings.electionTimeoutMs();

@@ -15,8 +15,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 
 /**
- * The floor: one thread that sends back over Aeron UDP what it gets. No log, no second member, no checksum; what a
- * command costs that only goes there and back.
+ * The floor: one thread that sends back over Aeron UDP what it gets. It has no log, no second member and no checksum,
+ * so it shows the cost of a bare round trip.
  */
 final class RawAeronSystem implements EchoSystem
 {

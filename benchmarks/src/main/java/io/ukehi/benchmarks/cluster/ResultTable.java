@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Every result of every round; medians, and ratios to the reference of the same rounds. */
+/** Holds the results of all rounds, and prints their medians and their ratios to the reference system. */
 final class ResultTable
 {
     private final Map<Scenario, Map<String, List<LoadResult>>> results = new LinkedHashMap<>();

@@ -9,7 +9,7 @@ import io.ukehi.log.Durability;
  * @param durability  of the logs.
  * @param disk        the model of each member's disk; null for the real disks.
  * @param length      of a command in bytes.
- * @param outstanding commands under way, 0 where a rate is given.
+ * @param outstanding commands in flight; 0 where a rate is given.
  * @param perSecond   commands due each second, 0 where there is no rate.
  */
 record Scenario(

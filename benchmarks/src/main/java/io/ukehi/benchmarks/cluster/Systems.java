@@ -11,7 +11,7 @@ import java.util.function.Function;
 /** The systems that can be put under load, by name. An instance lists the names for the help. */
 final class Systems implements Iterable<String>
 {
-    /** What others are set against. */
+    /** The reference system, with which the others are compared. */
     static final String REFERENCE = "aeron-cluster";
 
     private static final Map<String, Function<String, EchoSystem>> BY_NAME = new LinkedHashMap<>();
@@ -27,9 +27,9 @@ final class Systems implements Iterable<String>
         BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Consistency.LINEARIZABLE));
         BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Consistency.LEASE));
         BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Consistency.FOLLOWER));
-        BY_NAME.put("ukehi-beside-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.BESIDE));
-        BY_NAME.put("ukehi-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.ECHO));
-        BY_NAME.put("ukehi-push", name -> new UkehiSystem(name, UkehiSystem.Tap.PUSH));
+        BY_NAME.put("ukehi-beside-tap", name -> new UkehiSystem(name, UkehiSystem.Feed.BESIDE));
+        BY_NAME.put("ukehi-tap", name -> new UkehiSystem(name, UkehiSystem.Feed.ECHO));
+        BY_NAME.put("ukehi-push", name -> new UkehiSystem(name, UkehiSystem.Feed.PUSH));
         BY_NAME.put(BridgedSystem.DIRECT, BridgedSystem::new);
         BY_NAME.put(BridgedSystem.GATEWAY, BridgedSystem::new);
         BY_NAME.put(REFERENCE, name -> new AeronClusterSystem(List.of(), ThreadingMode.SHARED));

@@ -34,7 +34,7 @@ import org.agrona.concurrent.IdleStrategy;
  *
  * @param reads what the client's reads must see; null if it sends commands.
  */
-record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap) implements EchoSystem
+record UkehiSystem(String title, Threading threading, Consistency reads, Feed feed) implements EchoSystem
 {
     /** The title of the system whose members and client have certificates. */
     static final String SECURE = "ukehi-secure";
@@ -45,14 +45,14 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
     private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** What the client hears beside or instead of replies. */
-    enum Tap
+    enum Feed
     {
         NONE,
 
-        /** There is a subscriber of the log. The client waits for replies as without one. */
+        /** There is a log subscriber. The client waits for replies as without one. */
         BESIDE,
 
-        /** A command has come back when a subscriber of the log gets it. */
+        /** A command has come back when a log subscriber gets it. */
         ECHO,
 
         /** The state machine also sends each command as a message, and it has come back when that arrives. */
@@ -61,17 +61,17 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
 
     UkehiSystem(final String title, final Threading threading)
     {
-        this(title, threading, null, Tap.NONE);
+        this(title, threading, null, Feed.NONE);
     }
 
-    UkehiSystem(final String title, final Tap tap)
+    UkehiSystem(final String title, final Feed feed)
     {
-        this(title, Threading.NODE_THREAD, null, tap);
+        this(title, Threading.NODE_THREAD, null, feed);
     }
 
     UkehiSystem(final String title, final Consistency reads)
     {
-        this(title, Threading.NODE_THREAD, reads, Tap.NONE);
+        this(title, Threading.NODE_THREAD, reads, Feed.NONE);
     }
 
     @Override
@@ -126,7 +126,7 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
             .readLease(Consistency.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
             .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
-            .stateMachine(new EchoStateMachine(Tap.PUSH == tap));
+            .stateMachine(new EchoStateMachine(Feed.PUSH == feed));
     }
 
     @Override
@@ -203,13 +203,14 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
             {
                 load.read(reads);
             }
-            if (Tap.PUSH == tap)
+            if (Feed.PUSH == feed)
             {
                 load.receive();
             }
-            else if (Tap.NONE != tap)
+            else if (Feed.NONE != feed)
             {
-                load.subscribe(LogSubscriber.from(context(settings, connection), LogSubscriber.NEXT), Tap.ECHO == tap);
+                load.subscribe(
+                    LogSubscriber.from(context(settings, connection), LogSubscriber.NEXT), Feed.ECHO == feed);
                 load.awaitSubscriber(client, ANSWER_TIMEOUT_NS);
             }
             return client;

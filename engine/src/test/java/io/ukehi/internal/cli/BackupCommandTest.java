@@ -191,7 +191,7 @@ class BackupCommandTest
         return state;
     }
 
-    /** A member that has not been heard prevents a new agreement. */
+    /** A member that has not been heard prevents new cluster limits. */
     @Test
     void shouldKeepTheLimitOfTimersWhenRestoredWithoutAMember() throws Exception
     {
@@ -315,9 +315,9 @@ class BackupCommandTest
         assertRefused("does not name member 4", "restore", file, members[0], members[1], "--member", "4");
         assertRefused("goes with --member", "restore", file, members[0], members[1], "--identity", "4711");
         final byte[] bytes = Files.readAllBytes(Path.of(file));
-        final Path cut = Files.write(root.resolve("cut"), Arrays.copyOf(bytes, bytes.length - 1));
-        assertRefused("incomplete", "restore", cut.toString(), members[0], members[1], where[0], where[1]);
-        assertRefused("incomplete", "backup", "--check", cut.toString());
+        final Path partial = Files.write(root.resolve("partial"), Arrays.copyOf(bytes, bytes.length - 1));
+        assertRefused("incomplete", "restore", partial.toString(), members[0], members[1], where[0], where[1]);
+        assertRefused("incomplete", "backup", "--check", partial.toString());
         bytes[8192 + 40] ^= 1;
         final Path damaged = Files.write(root.resolve("damaged"), bytes);
         assertRefused("damaged", "restore", damaged.toString(), members[0], members[1], where[0], where[1]);

@@ -153,7 +153,7 @@ class ClusterProcessTest
         }
     }
 
-    /** Writes for a while and stops in the middle of it, with commands under way. */
+    /** Writes for a while and stops in the middle of it, with commands in flight. */
     private static DemoLoad write(final TrialCluster cluster, final String driverDirectory)
     {
         try (UkehiClient client = connect(cluster, driverDirectory))

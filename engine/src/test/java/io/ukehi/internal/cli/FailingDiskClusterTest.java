@@ -47,7 +47,7 @@ class FailingDiskClusterTest
             final KvClient store = new KvClient(client);
             write(store);
             for (final Fault fault : List.of(
-                // A mapping is never forced, its file is: there is no such call that could fail.
+                // A mapping is never synced, its file is: there is no such call that could fail.
                 new Fault("msync", "EIO", true, null),
                 new Fault("msync", "ENOSPC", false, null),
                 new Fault("fdatasync", "EIO", true, "cannot force"),
@@ -171,7 +171,7 @@ class FailingDiskClusterTest
         }
     }
 
-    /** In the middle of what was written, so that some of it is left before and some behind. */
+    /** In the middle of what was written, so that some of it is left before and some after. */
     private static void damage(final Path data) throws IOException
     {
         final long used = WalReader.inspect(data).segments().getFirst().used();

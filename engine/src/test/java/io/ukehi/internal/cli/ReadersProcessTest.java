@@ -155,7 +155,7 @@ class ReadersProcessTest
             }
         }
 
-        /** A life may end in the middle of a transaction. A change counts as received though the listener throws. */
+        /** A run may end in the middle of a transaction. A change counts as received though the listener throws. */
         private void onChange(final String value)
         {
             if (received < lastOfRun)

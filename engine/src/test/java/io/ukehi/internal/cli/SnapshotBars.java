@@ -165,7 +165,7 @@ final class SnapshotBars
         }
     }
 
-    /** A start from a snapshot and the log behind it, beside reading the same files. */
+    /** A start from a snapshot and the log after it, beside reading the same files. */
     static boolean restart(final Path directory, final long mib, final long entries) throws IOException
     {
         try (SnapshotWorkbench bench = new SnapshotWorkbench(directory, null))
@@ -190,7 +190,7 @@ final class SnapshotBars
             }
             final long snapshot = bench.bytesOf(id, ".part-");
             final long log = bench.bytesOf(id, "wal-");
-            // What is left of the counters of the life before says nothing of this one.
+            // What is left of the counters of the run before says nothing of this one.
             IoUtil.delete(new File(bench.cluster.aeronDirectory(id)), true);
             final long beganNs = System.nanoTime();
             bench.cluster.start(id);
@@ -274,7 +274,7 @@ final class SnapshotBars
         return (System.nanoTime() - beganNs) / 1e9;
     }
 
-    /** A member without anything is sent a snapshot, and the transfer is cut again and again. */
+    /** A member without anything is sent a snapshot, and the transfer is cut off again and again. */
     static boolean transfer(final Path directory, final long mib, final int cuts, final boolean isLossy)
         throws IOException
     {

@@ -19,7 +19,7 @@ class SnapshotProcessTest
     private Path directory;
 
     @Test
-    void shouldSendASnapshotHardlyMoreThanOnceHoweverOftenTheTransferIsCut() throws IOException
+    void shouldSendASnapshotHardlyMoreThanOnceHoweverOftenTheTransferIsCutOff() throws IOException
     {
         assertTrue(SnapshotBars.transfer(directory.resolve("transfer"), 48, 5, false));
     }
@@ -31,7 +31,7 @@ class SnapshotProcessTest
     }
 
     @Test
-    void shouldStartFromASnapshotAndTheLogBehindIt() throws IOException
+    void shouldStartFromASnapshotAndTheLogAfterIt() throws IOException
     {
         assertTrue(SnapshotBars.restart(directory.resolve("restart"), 16, 20_000));
     }

@@ -290,7 +290,7 @@ final class SnapshotWorkbench implements AutoCloseable
     }
 
     /**
-     * Leaves a member the processor time that nobody else wants, as if it had a machine of its own: what it costs
+     * Leaves a member the CPU time that nobody else wants, as if it had a machine of its own: what it costs
      * others to compile its code, to load a state and to replay a log is not what they pay where it has one. A lower
      * priority would not help, because such a thread may still finish its time slice.
      */
@@ -307,7 +307,7 @@ final class SnapshotWorkbench implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            System.out.println("no chrt: the member that comes back takes processor time from the others");
+            System.out.println("no chrt: the member that comes back takes CPU time from the others");
         }
         catch (final InterruptedException ex)
         {

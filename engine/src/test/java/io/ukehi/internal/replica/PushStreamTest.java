@@ -118,7 +118,7 @@ class PushStreamTest extends PushHarness implements StreamSink
         }
     }
 
-    /** Another node, or another life of this one: it knows no subscriptions. */
+    /** Another node, or another run of this one: it knows no subscriptions. */
     private void reconnect()
     {
         streams = new Streams(this, new BufferPool(Long.MAX_VALUE))

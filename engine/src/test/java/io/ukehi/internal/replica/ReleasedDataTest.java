@@ -137,8 +137,8 @@ class ReleasedDataTest
         }
     }
 
-    /** What a member does at a start, and then with it; at last it is closed in order. */
-    private void start(final String name, final StateMachine machine, final Life runId)
+    /** What a member does at a start, and then with it; at last it is closed cleanly. */
+    private void start(final String name, final StateMachine machine, final Run run)
     {
         final Path data = directory.resolve(name);
         final IdentityFile.Identity owner = WalReader.inspect(data).identity();
@@ -177,16 +177,16 @@ class ReleasedDataTest
                 {
                     cycle(replica, log, snapshots);
                 }
-                runId.live(replica, log, snapshots);
+                run.perform(replica, log, snapshots);
                 replica.stop();
             }
         }
     }
 
     @FunctionalInterface
-    private interface Life
+    private interface Run
     {
-        void live(Replica replica, SegmentedLog log, SnapshotStore snapshots);
+        void perform(Replica replica, SegmentedLog log, SnapshotStore snapshots);
     }
 
     private void cycle(final Replica replica, final SegmentedLog log, final SnapshotStore snapshots)
@@ -332,7 +332,7 @@ class ReleasedDataTest
 
     @ParameterizedTest
     @ValueSource(strings = {"df1db305", "7dd78795"})
-    void shouldKeepSumRulesAndTimersWhenAStateMachineHasUsedServices(final String release) throws IOException
+    void shouldKeepSumVersionAndTimersWhenAStateMachineHasUsedServices(final String release) throws IOException
     {
         copy(release, "services");
         final Desk desk = new Desk();

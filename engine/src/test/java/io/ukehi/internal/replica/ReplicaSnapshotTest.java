@@ -245,7 +245,7 @@ class ReplicaSnapshotTest
     }
 
     @Test
-    void shouldStartFromTheSnapshotAndTheLogBehindIt()
+    void shouldStartFromTheSnapshotAndTheLogAfterIt()
     {
         start();
         lead();

@@ -103,7 +103,7 @@ class StreamsTest
             }
             final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
             copy.putBytes(0, buffer, offset, length);
-            messages.add(() -> tap.receiver.onStreamData(
+            messages.add(() -> subscriber.receiver.onStreamData(
                 subscriptionId, sentBefore, position, remaining, code, copy, 0, length, nowNs));
             return SENT;
         }
@@ -116,7 +116,7 @@ class StreamsTest
     }
 
     /** The client. */
-    private final class Tap implements StreamReceiver.Handler, StreamReceiver.Requests
+    private final class Subscriber implements StreamReceiver.Handler, StreamReceiver.Requests
     {
         private final StreamReceiver receiver = new StreamReceiver(SourceKind.LOG, 1, WINDOW, 100, this);
         private final List<Integer> heard = new ArrayList<>();
@@ -149,14 +149,14 @@ class StreamsTest
         }
     }
 
-    private final Tap tap = new Tap();
+    private final Subscriber subscriber = new Subscriber();
 
     private void read()
     {
         final List<Runnable> arrived = List.copyOf(link.messages);
         link.messages.clear();
         arrived.forEach(Runnable::run);
-        tap.receiver.doWork(nowNs);
+        subscriber.receiver.doWork(nowNs);
     }
 
     private static List<Integer> numbers(final int from, final int to)
@@ -174,23 +174,23 @@ class StreamsTest
     void shouldSendWhatThereIsAndWhatComes()
     {
         numbers.last = 10;
-        tap.receiver.subscribe(tap, 4, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 4, null, nowNs);
         cycle();
         read();
-        assertEquals(numbers(4, 10), tap.heard);
+        assertEquals(numbers(4, 10), subscriber.heard);
         numbers.last = 12;
         cycle();
         read();
-        assertEquals(numbers(4, 12), tap.heard);
-        assertEquals(13, tap.receiver.position());
-        assertEquals(1, tap.requests);
+        assertEquals(numbers(4, 12), subscriber.heard);
+        assertEquals(13, subscriber.receiver.position());
+        assertEquals(1, subscriber.requests);
     }
 
     @Test
     void shouldSendNoMoreThanTheClientTakes()
     {
         numbers.last = 1_000_000;
-        tap.receiver.subscribe(tap, 1, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
         for (int i = 0; i < 100; i++)
         {
             cycle();
@@ -198,7 +198,7 @@ class StreamsTest
         assertEquals(WINDOW, link.bytes);
         assertFalse(streams.isHeldUp(), "the node may sleep");
         read();
-        assertEquals(numbers(1, WINDOW / 8), tap.heard);
+        assertEquals(numbers(1, WINDOW / 8), subscriber.heard);
         cycle();
         assertEquals(2 * WINDOW, link.bytes);
     }
@@ -208,7 +208,7 @@ class StreamsTest
     {
         numbers.last = 5;
         numbers.length = 5 * WINDOW + 12;
-        tap.receiver.subscribe(tap, 1, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
         final Random random = new Random(1);
         for (int i = 0; i < 200; i++)
         {
@@ -216,8 +216,8 @@ class StreamsTest
             cycle();
             read();
         }
-        assertEquals(numbers(1, 5), tap.heard);
-        assertEquals(6, tap.receiver.position());
+        assertEquals(numbers(1, 5), subscriber.heard);
+        assertEquals(6, subscriber.receiver.position());
     }
 
     @Test
@@ -225,14 +225,14 @@ class StreamsTest
     {
         numbers.last = 1;
         link.room = 0;
-        tap.receiver.subscribe(tap, 1, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
         cycle();
         assertTrue(streams.isHeldUp());
         link.room = 5;
         cycle();
         assertFalse(streams.isHeldUp());
         read();
-        assertEquals(List.of(1), tap.heard);
+        assertEquals(List.of(1), subscriber.heard);
     }
 
     /** The subscriber notices lost, repeated and late messages. */
@@ -242,11 +242,11 @@ class StreamsTest
         for (int seed = 0; seed < 50; seed++)
         {
             final Random random = new Random(seed);
-            tap.heard.clear();
+            subscriber.heard.clear();
             numbers.last = 0;
             numbers.length = 0 == seed % 2 ? 8 : 20_000;
-            tap.receiver.subscribe(tap, 1, null, nowNs);
-            while (tap.heard.size() < 200)
+            subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
+            while (subscriber.heard.size() < 200)
             {
                 numbers.last = Math.min(200, numbers.last + random.nextInt(10));
                 nowNs += 50;
@@ -265,7 +265,7 @@ class StreamsTest
                 }
                 read();
             }
-            assertEquals(numbers(1, 200), tap.heard, "seed " + seed);
+            assertEquals(numbers(1, 200), subscriber.heard, "seed " + seed);
         }
     }
 
@@ -274,49 +274,49 @@ class StreamsTest
     {
         numbers.last = 9;
         numbers.first = 7;
-        tap.receiver.subscribe(tap, 3, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 3, null, nowNs);
         cycle();
         read();
-        assertEquals(List.of("POSITION_GONE 7"), tap.ends);
-        assertFalse(tap.receiver.isOpen());
+        assertEquals(List.of("POSITION_GONE 7"), subscriber.ends);
+        assertFalse(subscriber.receiver.isOpen());
         assertEquals(0, streams.count());
-        tap.receiver.subscribe(tap, 7, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 7, null, nowNs);
         cycle();
         read();
-        assertEquals(numbers(7, 9), tap.heard);
+        assertEquals(numbers(7, 9), subscriber.heard);
     }
 
     @Test
     void shouldNotTakeTheEndForCompleteWhenSomethingBeforeItWasLost()
     {
         numbers.last = 9;
-        tap.receiver.subscribe(tap, 1, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
         cycle();
         numbers.first = 20;
         cycle();
         link.messages.remove(3);
         read();
-        assertEquals(numbers(1, 3), tap.heard);
-        assertEquals(List.of(), tap.ends);
-        assertEquals(4, tap.receiver.position());
+        assertEquals(numbers(1, 3), subscriber.heard);
+        assertEquals(List.of(), subscriber.ends);
+        assertEquals(4, subscriber.receiver.position());
         cycle();
         read();
-        assertEquals(List.of("POSITION_GONE 20"), tap.ends);
+        assertEquals(List.of("POSITION_GONE 20"), subscriber.ends);
     }
 
     @Test
     void shouldAnswerEveryRequest()
     {
-        tap.receiver.subscribe(tap, 1, null, nowNs);
+        subscriber.receiver.subscribe(subscriber, 1, null, nowNs);
         cycle();
         read();
         nowNs += 150;
-        assertEquals(150, tap.receiver.silenceNs(nowNs));
-        tap.receiver.doWork(nowNs);
+        assertEquals(150, subscriber.receiver.silenceNs(nowNs));
+        subscriber.receiver.doWork(nowNs);
         cycle();
         read();
-        assertEquals(0, tap.receiver.silenceNs(nowNs));
-        assertEquals(2, tap.requests);
+        assertEquals(0, subscriber.receiver.silenceNs(nowNs));
+        assertEquals(2, subscriber.requests);
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.ukehi.check;
 import java.util.Arrays;
 
 /**
- * The commands of all clients of a key-value store and their outcomes, in columns: one row for each command. Times come
- * from one clock, in any unit: nanoseconds, or numbers of events. One thread.
+ * The commands of all clients of a key-value store, and their outcomes. They are stored in columns, with one row for
+ * each command. All times come from one clock, in any unit, such as nanoseconds or numbers of events. Not thread-safe.
  */
 public final class History
 {
@@ -13,21 +13,21 @@ public final class History
     public static final int DELETE = 2;
     public static final int CAS = 3;
 
-    /** The outcome is unknown: the command may have been applied, may still be applied, or never. */
+    /** The outcome is unknown: the command may have been applied, may be applied later, or may never be applied. */
     public static final int UNKNOWN = 0;
     public static final int COMMITTED = 1;
     public static final int REJECTED = 2;
 
-    /** Status of a command that did what it says, or found what it looked for; as {@code KvStatus.OK}. */
+    /** The status of a command that did what it says, or found what it looked for, like {@code KvStatus.OK}. */
     public static final int OK = 0;
 
-    /** Status of a command that found no value; as {@code KvStatus.NOT_FOUND}. */
+    /** The status of a command that found no value, like {@code KvStatus.NOT_FOUND}. */
     public static final int NOT_FOUND = 1;
 
-    /** Status of a compare-and-set that found another value; as {@code KvStatus.CAS_MISMATCH}. */
+    /** The status of a compare-and-set that found another value, like {@code KvStatus.CAS_MISMATCH}. */
     public static final int MISMATCH = 2;
 
-    /** The end of a command that has none. */
+    /** The end time of a command that has not ended. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private int size;
@@ -45,15 +45,15 @@ public final class History
     private boolean[] isRejectedByNode = new boolean[256];
 
     /**
-     * Adds a command that begins now, not before the last one.
+     * Adds a command that begins now. It must not begin before the command that was added last.
      *
-     * @param client   number of the client, which has one command under way at a time.
-     * @param key      number, from 0.
+     * @param client   the number of the client, which has one command in flight at a time.
+     * @param key      the number of the key, from 0.
      * @param kind     {@link #PUT}, {@link #GET}, {@link #DELETE} or {@link #CAS}.
-     * @param value    to be written, unique and not 0.
-     * @param expected CAS: value expected, 0 for none.
-     * @param time     of the begin.
-     * @return its number.
+     * @param value    the value to write, which must be unique and not 0.
+     * @param expected the value that a compare-and-set expects; 0 if it expects none.
+     * @param time     the time at which the command begins.
+     * @return the number of the command.
      */
     public int begin(
         final int client, final int key, final int kind, final long value, final long expected, final long time)
@@ -92,9 +92,9 @@ public final class History
     /**
      * Records a command's answer.
      *
-     * @param outcome {@link #COMMITTED} or {@link #REJECTED}: certainly not done, now or ever.
-     * @param status  of a command that was done: {@link #OK}, {@link #NOT_FOUND}, {@link #MISMATCH}.
-     * @param result  value found, 0 for none.
+     * @param outcome {@link #COMMITTED}, or {@link #REJECTED} if the command was not applied and never will be.
+     * @param status  the status of an applied command: {@link #OK}, {@link #NOT_FOUND} or {@link #MISMATCH}.
+     * @param result  the value that the command found; 0 if it found none.
      */
     public void end(final int op, final int outcome, final int status, final long result, final long time)
     {
@@ -104,7 +104,7 @@ public final class History
         ends[op] = time;
     }
 
-    /** The client no longer waits for the answer. */
+    /** Records that the client no longer waits for the answer. */
     public void unknown(final int op)
     {
         outcomes[op] = UNKNOWN;
@@ -113,7 +113,7 @@ public final class History
     /**
      * Records the index at which the command was applied. This is only a hint for the checker.
      *
-     * @return false if that cannot be.
+     * @return false if that contradicts the history, because the command was already applied or rejected.
      */
     public boolean applied(final int op, final int index)
     {
@@ -122,16 +122,16 @@ public final class History
         return isFirst;
     }
 
-    /** Records the index of the state that a read has seen. This is only a hint, as {@link #applied}. */
+    /** Records the index of the state that a read has seen. This is only a hint, like {@link #applied}. */
     public void seen(final int op, final int index)
     {
         indexes[op] = index;
     }
 
     /**
-     * A node has rejected the command.
+     * Records that a node has rejected the command.
      *
-     * @return false if that cannot be, since it was applied.
+     * @return false if that contradicts the history, because the command was applied.
      */
     public boolean rejected(final int op)
     {
@@ -139,73 +139,73 @@ public final class History
         return 0 == indexes[op];
     }
 
-    /** Index at which the command was applied; 0 if it was not, or if that is unknown. */
+    /** The index at which the command was applied; 0 if it was not applied, or if that is unknown. */
     public int index(final int op)
     {
         return indexes[op];
     }
 
-    /** Number of commands. */
+    /** The number of commands. */
     public int size()
     {
         return size;
     }
 
-    /** The client's number. */
+    /** The number of the client that sent the command. */
     public int client(final int op)
     {
         return clients[op];
     }
 
-    /** The key's number. */
+    /** The number of the command's key. */
     public int key(final int op)
     {
         return keys[op];
     }
 
-    /** One of the kinds. */
+    /** The kind of the command, such as {@link #PUT}. */
     public int kind(final int op)
     {
         return kinds[op];
     }
 
-    /** Value that was written. */
+    /** The value that the command writes. */
     public long value(final int op)
     {
         return values[op];
     }
 
-    /** Value that a compare-and-set expected, 0 for none. */
+    /** The value that a compare-and-set expected; 0 if it expected none. */
     public long expected(final int op)
     {
         return expecteds[op];
     }
 
-    /** When it began. */
+    /** The time at which the command began. */
     public long begin(final int op)
     {
         return begins[op];
     }
 
-    /** When it ended, or {@link #NEVER}. */
+    /** The time at which the command ended, or {@link #NEVER}. */
     public long end(final int op)
     {
         return ends[op];
     }
 
-    /** One of the outcomes. */
+    /** The outcome of the command, such as {@link #COMMITTED}. */
     public int outcome(final int op)
     {
         return outcomes[op];
     }
 
-    /** One of the statuses. */
+    /** The status of the command, such as {@link #OK}. */
     public int status(final int op)
     {
         return statuses[op];
     }
 
-    /** Value that was found, 0 for none. */
+    /** The value that the command found; 0 if it found none. */
     public long result(final int op)
     {
         return results[op];

@@ -5,17 +5,17 @@ import org.agrona.collections.LongHashSet;
 
 /**
  * Checks whether a history of the key-value store is linearizable: whether each command can have taken effect at one
- * moment between its begin and its end (Herlihy and Wing). Keys are independent, so each is checked alone. The search
+ * moment between its start and its end (Herlihy and Wing). Keys are independent, so each is checked alone. The search
  * is that of Wing and Gong with Lowe's cache: it never visits the same set of completed commands and resulting value
  * twice. A possible next command that changes nothing, such as a read of the present value, comes first: if any order
  * works with it later, one works with it here.
  * <p>
- * A command with an unknown outcome may take effect at any time after its begin, or never. The search tries commands in
+ * A command with an unknown outcome may take effect at any time after its start, or never. The search tries commands in
  * the order of the log first, where that is known. This only saves time: if that order fails, it tries all others.
  */
 public final class LinearizabilityChecker
 {
-    /** Result of a check. */
+    /** The result of a check. */
     public enum Verdict
     {
         LINEARIZABLE,
@@ -30,7 +30,7 @@ public final class LinearizabilityChecker
     private final int maxSteps;
     private final History history;
     private final LongHashSet visited = new LongHashSet(64);
-    // State for one key: its commands by begin, those that are done, and their order.
+    // State for one key: its commands by start time, those that are done, and their order.
     private int[] ops = new int[64];
     private int count;
     private boolean[] isDone;
@@ -46,8 +46,8 @@ public final class LinearizabilityChecker
     private int worstKey = NONE;
 
     /**
-     * @param history  to be checked.
-     * @param maxSteps limit of steps for one key.
+     * @param history  the history to check.
+     * @param maxSteps the most steps that the search may take for one key.
      */
     public LinearizabilityChecker(final History history, final int maxSteps)
     {
@@ -55,7 +55,7 @@ public final class LinearizabilityChecker
         this.maxSteps = maxSteps;
     }
 
-    /** Checks all keys below a number. */
+    /** Checks the keys from 0 to {@code keys - 1}. */
     public Verdict check(final int keys)
     {
         Verdict verdict = Verdict.LINEARIZABLE;
@@ -75,7 +75,7 @@ public final class LinearizabilityChecker
         return verdict;
     }
 
-    /** The key whose commands cannot be put into an order, -1 if there is none. */
+    /** The key whose commands cannot be put into a valid order; -1 if there is none. */
     public int worstKey()
     {
         return worstKey;
@@ -98,7 +98,7 @@ public final class LinearizabilityChecker
                     return Verdict.NOT_LINEARIZABLE;
                 }
                 final int undone = undo();
-                // A command that changes nothing was right here. No other order could be better.
+                // A command that changes nothing was valid at this point, so no other order could do better.
                 op = changesNothing(undone) ? NONE : nextCandidate(undone);
                 if (steps++ > maxSteps)
                 {
@@ -160,8 +160,8 @@ public final class LinearizabilityChecker
     }
 
     /**
-     * Does the best command, in the order of hints, that may be next and comes after {@code previous} in that order.
-     * A command may be next if it began before the first end among those that are not done.
+     * Applies the first command, in the order of the hints, that may be next and comes after {@code previous} in that
+     * order. A command may be next if it began before the first end among those that are not done.
      *
      * @return its position; NONE if there is none.
      */
@@ -228,7 +228,7 @@ public final class LinearizabilityChecker
     private long hint(final int position)
     {
         final int index = history.index(ops[position]);
-        // A read that needs no entry comes after the one whose state it saw.
+        // A read without a log entry comes after the entry whose state it saw.
         final int after = History.GET == history.kind(ops[position]) ? 1 : 0;
         return 0 == index ? Long.MAX_VALUE : 2L * index + after;
     }
@@ -270,7 +270,7 @@ public final class LinearizabilityChecker
         return position;
     }
 
-    /** The value after a command; negative if the command cannot have ended as it did with the value before. */
+    /** The value after a command; negative if the command's result is impossible with the value before it. */
     private long apply(final int op)
     {
         final boolean isFree = !isKnown(op);

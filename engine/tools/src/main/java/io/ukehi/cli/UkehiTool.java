@@ -2,7 +2,7 @@ package io.ukehi.cli;
 
 import io.ukehi.internal.cli.QuickStart;
 
-/** Entry point of the command line. */
+/** The entry point of the command line. */
 public final class UkehiTool
 {
     private UkehiTool()

@@ -10,7 +10,7 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Whether the members' names lead where they should, and the member's own ports are free. */
+/** Checks that the members' host names resolve to the right addresses, and that the member's own ports are free. */
 final class Addresses
 {
     private static final String NAMES = "addresses";

@@ -2,7 +2,7 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.codecs.client.AdminCode;
 
-/** Why a member did not do what an operator asked for, and what can be done. */
+/** Explains why a member refused an operator's request, and what the operator can do. */
 final class AdminRefusal
 {
     private AdminRefusal()
@@ -15,10 +15,10 @@ final class AdminRefusal
         {
             case NOT_LEADER -> "there is no leader now: try again, and see \"ukehi status\"";
             case NO_SUCH_MEMBER -> "there is no such member: \"ukehi members\" lists them";
-            case BUSY -> "a transfer of leadership is under way: try again";
+            case BUSY -> "a transfer of leadership is in progress: try again";
             case RECOVERING -> "the member is still replaying its log: try again later";
             case UNSUPPORTED -> "the member cannot do that, or runs an older version";
-            case IN_PROGRESS -> "another change of the members is under way: try again";
+            case IN_PROGRESS -> "another change of the members is in progress: try again";
             case WOULD_LOSE_QUORUM -> "the cluster could lose its quorum";
             case NOT_CAUGHT_UP -> "the new voter did not catch up in time, and stays a learner: try again";
             case STOPPED -> "the member stopped before the outcome was known: see \"ukehi members\"";

@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ukehi backup FILE}: the cluster's state at one index, while commands go on. */
+/** {@code ukehi backup FILE}: stores the cluster's state at one index, while the cluster goes on serving commands. */
 @Command(
     name = "backup",
     description = "Stores the cluster's state in a file, while the cluster goes on. The file gets its name when it " +
@@ -175,7 +175,7 @@ final class BackupCommand extends ClusterCommand
 
     private List<HttpStatus.Answer> ask(final ClientContext context)
     {
-        // Where the endpoints are a guess, so are the ids.
+        // If the endpoints are only a guess, their ids are a guess too.
         return HttpStatus.ask(context, cluster.local(), !context.tellsEndpointCount(), cluster.timeoutNs());
     }
 
@@ -190,7 +190,8 @@ final class BackupCommand extends ClusterCommand
     {
         final URI uri = URI.create("http://" + HttpStatus.hostOf(member.address()) + ":" +
             member.address().getPort() + member.prefix() + "/admin/backup?index=" + index);
-        // Directly, like the status before it: a proxy of the JVM is for other hosts, and must not get the token.
+        // Connects directly, as for the status: a proxy of the JVM is meant for other hosts, and must not get the
+        // token.
         final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection(Proxy.NO_PROXY);
         request.setRequestMethod("POST");
         request.setRequestProperty("Authorization", "Bearer " + secret);

@@ -65,7 +65,8 @@ final class BridgeCommand
             description = "The clients' ingressEndpoints: 0=HOST:PORT,1=... Or one HOST:PORT, or ipc.")
         private String ingress;
 
-        @Option(names = "--member", paramLabel = "ID", description = "Which of the list this is. Default: the first.")
+        @Option(names = "--member", paramLabel = "ID",
+            description = "The id of this gateway in --ingress. Default: the first.")
         private Integer member;
 
         @Override
@@ -97,7 +98,7 @@ final class BridgeCommand
                     }
                 }
                 while (null == gateway.failure() && !stop.await(REPORT_INTERVAL_MS));
-                // Its error handler has printed why.
+                // The gateway's error handler has printed the reason.
                 return null == gateway.failure() ? 0 : 1;
             }
         }

@@ -32,7 +32,7 @@ final class CertificatesCommand implements Callable<Integer>
     private static final Set<String> TAKEN_NAMES =
         Set.of(Credentials.LOCAL_NAME, Credentials.CA_FILE, Authority.KEY_FILE);
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "Of the CA. Keep its ca.key secret.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The directory of the CA. Keep its ca.key secret.")
     private Path directory;
 
     @Parameters(

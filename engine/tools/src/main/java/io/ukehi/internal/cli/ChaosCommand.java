@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "chaos",
     description = "Runs a cluster of processes, kills, pauses and partitions them every few seconds while clients " +
-        "read and write a few keys, and checks that their history is linearizable. Exit code 0 only then.")
+        "read and write a few keys, and checks that their history is linearizable. Exits with 0 only if it is.")
 final class ChaosCommand implements Callable<Integer>
 {
     private static final int CHECK_STEPS = 50_000_000;
@@ -117,7 +117,7 @@ final class ChaosCommand implements Callable<Integer>
     private final List<ChaosClient> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final ChaosHistory history = new ChaosHistory();
-    /** Null without that fault. */
+    /** Null unless the faults include security. */
     private ChaosSecurity security;
     private UkehiClient observer;
     private long beganNs;
@@ -313,7 +313,7 @@ final class ChaosCommand implements Callable<Integer>
     {
         observer.poll((correlationId, outcome, code, index, token, buffer, offset, length) ->
         {
-            // It only watches who leads.
+            // This client only watches which member leads.
         });
         try
         {

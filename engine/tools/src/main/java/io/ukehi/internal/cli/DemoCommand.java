@@ -31,13 +31,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = "Runs a cluster of three processes under load, kills its leader in the middle, and checks that " +
-        "no acknowledged write is lost. Exit code 0 only then.")
+        "no acknowledged write is lost. Exits with 0 only if none is.")
 final class DemoCommand implements Callable<Integer>, LoadObserver
 {
     private static final int SIZE = 3;
     private static final int MAX_VALUE_LENGTH = 65_536;
     private static final int MAX_COMMAND_LENGTH = MAX_VALUE_LENGTH + 1024;
-    /** The members share a disk. Forces of all three one after the other would keep it busy all the time. */
+    /** The members share a disk. Without this pause, the fsyncs of all three would keep it busy all the time. */
     private static final String FSYNC_PAUSE = "500us";
     private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
     private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99, 100};
@@ -73,7 +73,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     @Option(
         names = "--outstanding",
         paramLabel = "N",
-        description = "Keeps this many writes under way, instead of a rate.")
+        description = "Keeps this many writes in flight, instead of a rate.")
     private int outstanding;
 
     @Option(
@@ -141,7 +141,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
                 System.out.println("logs and output of the members stay in " + directory);
             }
             cluster = members;
-            // So the members soon use all their memory a second time. On some virtual machines the first touch of each
+            // With these settings the members soon reuse their memory. On some virtual machines the first touch of each
             // page takes 10 us.
             cluster.setting("ukehi.force.pause", FSYNC_PAUSE)
                 .setting("ukehi.segment.length", SEGMENT_LENGTH)
@@ -352,7 +352,7 @@ final class DemoCommand implements Callable<Integer>, LoadObserver
     private void printLatencies()
     {
         System.out.println("latency of acknowledged writes, from when they were due (us, " +
-            (0 == outstanding ? rate + " writes/s)" : outstanding + " under way)"));
+            (0 == outstanding ? rate + " writes/s)" : outstanding + " in flight)"));
         for (final double percentile : PERCENTILES)
         {
             System.out.printf("  %-7s %12s%n", 100 == percentile ? "max" : "p" + trim(percentile),

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Whether the data directory's disk has room, keeps what is written, and how long it takes to make that durable. */
+/** Checks that the data directory's disk has room and is persistent, and measures how long an fsync takes. */
 final class Disk
 {
     private static final String WHAT = "data directory";
@@ -23,7 +23,7 @@ final class Disk
     private static final long MEBIBYTE = 1 << 20;
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
     private static final Set<String> REMOTE = Set.of("nfs", "nfs4", "cifs", "smb3", "9p", "fuse.sshfs");
-    /** What a member writes to. Other files, such as lost+found or its settings, may belong to anybody. */
+    /** The files that a member writes to. Others, such as lost+found or its settings, may belong to anybody. */
     private static final Pattern WRITTEN = Pattern.compile(
         "group-\\d+|wal-\\w+\\.seg|spare-.*|addresses|cluster|doubt|hard-state|identity|lock|segments|staging");
 
@@ -116,7 +116,7 @@ final class Disk
         }
         catch (final IOException ignore)
         {
-            // In a changed root the JVM does not find where the file system is mounted.
+            // In a chroot the JVM does not find where the file system is mounted.
             return "unknown file system";
         }
     }

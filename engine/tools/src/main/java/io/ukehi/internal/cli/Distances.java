@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Locale;
 
-/** How far away the other members are, and what the system's limit for sockets allows at that distance. */
+/** Measures the round trip to the other members, and checks what rate the limit on socket buffers allows. */
 final class Distances
 {
     private static final long UNKNOWN = Long.MAX_VALUE;

@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import org.agrona.Strings;
 
-/** What a member's security keeps out, for {@code ukehi doctor} and for the member's start. */
+/** Checks how well a member's security protects it, for {@code ukehi doctor} and for the member's start. */
 final class Exposure
 {
     static final String WARNING = "each machine that reaches the member's ports can read and change everything: " +
@@ -32,7 +32,7 @@ final class Exposure
             (own.isUnresolved() || !own.getAddress().isLoopbackAddress());
     }
 
-    /** @param context concluded, which has checked that the files fit together. */
+    /** @param context the concluded settings. Concluding has checked that the files fit together. */
     static void check(final NodeContext context, final List<Finding> findings) throws IOException
     {
         if (Strings.isEmpty(context.securityDirectoryName()))
@@ -48,7 +48,8 @@ final class Exposure
         if (context.securityPlain())
         {
             findings.add(Finding.warning(WHAT,
-                NodeContext.SECURITY_PLAIN_PROP_NAME + " protects nothing: remove it when all have certificates"));
+                NodeContext.SECURITY_PLAIN_PROP_NAME + " lets processes without certificates in: remove it when all " +
+                    "members and clients have certificates"));
         }
         final Path key = directory.resolve(Credentials.KEY_FILE);
         if (key.getFileSystem().supportedFileAttributeViews().contains("posix") &&
@@ -71,7 +72,7 @@ final class Exposure
         }
         catch (final IOException ex)
         {
-            return Finding.problem(what, ex.getMessage() + ": the member agrees on keys there");
+            return Finding.problem(what, ex.getMessage() + ": the member needs this port for the key exchange");
         }
     }
 }

@@ -3,13 +3,13 @@ package io.ukehi.internal.cli;
 /**
  * What a check has found.
  *
- * @param level  how bad it is.
- * @param what   was checked.
+ * @param level  how serious the finding is.
+ * @param what   what was checked.
  * @param detail what was seen and, if that is bad, its remedy.
  */
 record Finding(Level level, String what, String detail)
 {
-    /** In rising order. */
+    /** The levels, from the least to the most serious. */
     enum Level
     {
         OK,

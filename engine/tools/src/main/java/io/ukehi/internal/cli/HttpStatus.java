@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.json.JSONObject;
 
 /**
- * Asks the members' HTTP endpoints for their status. They have the number of the client port, unless they are set to
- * another. That takes no media driver, whose start takes longer than everything else.
+ * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to
+ * another. HTTP needs no media driver, whose start would take longer than everything else.
  */
 final class HttpStatus
 {
@@ -93,12 +93,12 @@ final class HttpStatus
         }
         catch (final IOException | RuntimeException ignore)
         {
-            // Another program has the port, or nobody.
+            // Another program listens on the port, or none does.
             return null;
         }
     }
 
-    /** As it stands in a URL. */
+    /** The host as it is written in a URL. */
     static String hostOf(final InetSocketAddress address)
     {
         final String host = address.getHostString();

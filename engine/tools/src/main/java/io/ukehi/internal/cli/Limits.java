@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 
-/** What the operating system gives a process: shared memory, open files, and the right time. */
+/** Checks what the operating system gives a process: shared memory, open files, and a synchronized clock. */
 final class Limits
 {
     private static final long MEBIBYTE = 1 << 20;
-    /** For the node itself, its log and its snapshots. */
+    /** File descriptors for the node itself, its log and its snapshots. */
     private static final int FILES = 100;
     private static final int FILES_PER_PEER = 7;
     private static final int FILES_PER_CLIENT = 4;

@@ -43,8 +43,8 @@ final class LoadCommand implements Callable<Integer>
     private static final int KEYS_DEFAULT = 10_000;
     private static final String REMEDY =
         "Start members with \"ukehi node --echo\", or add --store if they run the built-in store.";
-    /** After Ctrl-C, for the last answers and the removal of the keys. */
-    private static final long PATIENCE_MS = TimeUnit.SECONDS.toMillis(60);
+    /** How long the process may take after Ctrl-C to get the last answers and to remove the keys. */
+    private static final long STOP_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(60);
 
     /** What is timed. */
     enum Measure
@@ -75,7 +75,8 @@ final class LoadCommand implements Callable<Integer>
     @Option(
         names = "--consistency",
         paramLabel = "KIND",
-        description = "Of reads: linearizable, lease, follower or stale, as with \"ukehi get\". Default: linearizable.")
+        description = "The consistency of reads: linearizable, lease, follower or stale, as with \"ukehi get\". " +
+            "Default: linearizable.")
     private Consistency reads;
 
     @Option(
@@ -107,7 +108,7 @@ final class LoadCommand implements Callable<Integer>
             "A member takes at most " + LoadClient.MAX_READS + " reads of a client at a time: lower --outstanding");
         reads = null == reads ? Consistency.LINEARIZABLE : reads;
         run.prepare();
-        try (StopSignal stop = new StopSignal(PATIENCE_MS))
+        try (StopSignal stop = new StopSignal(STOP_TIMEOUT_MS))
         {
             try
             {

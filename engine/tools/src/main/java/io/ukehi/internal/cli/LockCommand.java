@@ -25,8 +25,9 @@ import picocli.CommandLine.Parameters;
 /** {@code ukehi lock NAME -- COMMAND ARGUMENT...}. */
 @Command(
     name = "lock",
-    description = "Runs a command while it holds a lock, with the fencing token in the variable UKEHI_TOKEN. Exit " +
-        "code of the command; 1 if the lock was not free in time; 3 if the lock was lost and the command was ended.")
+    description = "Runs a command while it holds a lock, with the fencing token in the variable UKEHI_TOKEN. Exits " +
+        "with the command's exit code, with 1 if the lock was not free in time, and with 3 if the lock was lost and " +
+        "the command was ended.")
 final class LockCommand implements Callable<Integer>
 {
     static final String TOKEN_VARIABLE = "UKEHI_TOKEN";
@@ -34,7 +35,7 @@ final class LockCommand implements Callable<Integer>
 
     private static final long POLL_MS = 20;
     private static final long GRACE_MS = 5_000;
-    /** The command gets this last part of a lease that was not renewed to end by itself. */
+    /** If the lease was not renewed, the command gets this last part of it to exit by itself. */
     private static final int GRACE_PART = 5;
     /** A decoder replaces invalid bytes by this character. */
     private static final char NO_TEXT = '\uFFFD';

@@ -88,7 +88,8 @@ final class MembersCommand extends ClusterCommand
     }
 
     /**
-     * Repeats the request for a new voter for as long as that gets further. The leader goes on between the requests.
+     * Repeats the request for a new voter as long as that voter makes progress. The leader goes on sending to it
+     * between the requests.
      *
      * @param request takes a timeout in nanoseconds.
      */
@@ -123,7 +124,8 @@ final class MembersCommand extends ClusterCommand
             {
                 if (id == member.id() && "learner".equals(member.state()) && "heard".equals(member.contact()))
                 {
-                    // The leader sees smaller steps than a status shows, and gives up a member that makes none.
+                    // The leader sees smaller steps than a status shows, and gives up on a member that makes no
+                    // progress.
                     progress.onAlive();
                     progress.onState("member " + id + " " + catchingUp(client, id));
                 }

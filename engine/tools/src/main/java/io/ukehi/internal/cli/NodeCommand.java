@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class NodeCommand implements Callable<Integer>
 {
     private static final int REPORT_INTERVAL_MS = 250;
-    /** While the same leader leads: a node at rest wakes as rarely as possible. */
+    /** The interval of reports while the leader stays the same. An idle node should wake as rarely as possible. */
     private static final int STEADY_INTERVAL_MS = 1000;
 
     /** The store of a group with 96 MiB of direct memory. With less, full queues and a full store may not both fit. */

@@ -13,22 +13,22 @@ final class Progress
 {
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private final long patienceNs;
+    private final long timeoutNs;
     private final NanoClock clock;
     private final PrintStream out;
     private String state = "";
     private long changedNs;
     private long printedNs;
 
-    /** Prints to standard error. The operation may stand still for so many nanoseconds. */
-    Progress(final long patienceNs)
+    /** Prints to standard error. The operation has stalled if it makes no progress for the timeout. */
+    Progress(final long timeoutNs)
     {
-        this(patienceNs, SystemNanoClock.INSTANCE, System.err);
+        this(timeoutNs, SystemNanoClock.INSTANCE, System.err);
     }
 
-    Progress(final long patienceNs, final NanoClock clock, final PrintStream out)
+    Progress(final long timeoutNs, final NanoClock clock, final PrintStream out)
     {
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
         this.clock = clock;
         this.out = out;
         changedNs = clock.nanoTime();
@@ -64,6 +64,6 @@ final class Progress
 
     boolean hasStalled()
     {
-        return clock.nanoTime() - changedNs >= patienceNs;
+        return clock.nanoTime() - changedNs >= timeoutNs;
     }
 }

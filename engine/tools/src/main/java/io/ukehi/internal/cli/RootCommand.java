@@ -37,7 +37,7 @@ import picocli.CommandLine.Command;
     description = "Runs and drives clusters of Ukehi, a replication engine for low-latency Java.")
 final class RootCommand
 {
-    /** They describe the other commands. */
+    /** These subcommands describe the other commands. */
     private static final Set<String> DESCRIBING = Set.of("help", "generate-completion");
     /** In the order of the help. */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();

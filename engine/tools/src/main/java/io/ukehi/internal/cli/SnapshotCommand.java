@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code ukehi snapshot MEMBER...}: snapshots of members, durable on return. */
+/** {@code ukehi snapshot MEMBER...}: makes members take snapshots, and waits until these are durable. */
 @Command(
     name = "snapshot",
     description = "Makes members take a snapshot of their state, one after the other, and waits until each " +

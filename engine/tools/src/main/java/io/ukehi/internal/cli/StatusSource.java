@@ -27,7 +27,7 @@ final class StatusSource implements AutoCloseable
     private final long timeoutNs;
     private final List<ClientContext> contexts;
     private final UkehiClient[] clients;
-    /** What members have said to the question for their groups. It serves the first read if there is one group. */
+    /** The members' answers when asked for their number of groups. With one group, the first read reuses them. */
     private List<HttpStatus.Answer> firstAnswers;
     /** Whether no member has answered that question, so that the first read need not wait again. */
     private boolean isSilent;

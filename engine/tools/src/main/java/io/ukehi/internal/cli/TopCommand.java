@@ -33,10 +33,10 @@ final class TopCommand extends ClusterCommand
         paramLabel = "SECONDS",
         converter = SecondsConverter.class,
         defaultValue = "1",
-        description = "Time between two looks. Default: ${DEFAULT-VALUE}.")
+        description = "Time between two updates. Default: ${DEFAULT-VALUE}.")
     private int intervalSeconds;
 
-    @Option(names = "--count", paramLabel = "N", description = "Ends after so many looks.")
+    @Option(names = "--count", paramLabel = "N", description = "Exits after this many updates.")
     private int count = Integer.MAX_VALUE;
 
     @Override
@@ -76,7 +76,7 @@ final class TopCommand extends ClusterCommand
         return 0;
     }
 
-    /** @param entries committed since the last look; negative if that is unknown. */
+    /** @param entries committed since the last update; negative if that is unknown. */
     private static void printHead(final int leaderId, final long entries, final long elapsedNs)
     {
         System.out.println(LocalTime.now().truncatedTo(ChronoUnit.SECONDS) +

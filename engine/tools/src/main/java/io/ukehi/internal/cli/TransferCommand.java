@@ -34,7 +34,7 @@ final class TransferCommand extends ClusterCommand
                     throw new IllegalStateException("member " + target + " is no voter of this cluster");
 
                 case BUSY:
-                    throw new IllegalStateException("another transfer is under way: try again");
+                    throw new IllegalStateException("another transfer is in progress: try again");
 
                 default:
                     throw new IllegalStateException(AdminRefusal.explain(code));

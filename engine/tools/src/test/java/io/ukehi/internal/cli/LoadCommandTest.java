@@ -135,7 +135,7 @@ class LoadCommandTest
         assertEquals("echoes", result.getString("operation"));
         final String file = directory.resolve("result.json").toString();
         final String both = directory.resolve("both").toString();
-        assertTrue(Tool.run(0, "load", "report", file, "--save", both).contains("echoes of 100 bytes, 4 under way"));
+        assertTrue(Tool.run(0, "load", "report", file, "--save", both).contains("echoes of 100 bytes, 4 in flight"));
         assertTrue(result.similar(new JSONObject(Files.readString(Path.of(both + ".json")))));
         assertTrue(Tool.run(1, "load", "report", file, both + ".json", "--save", both + "2").contains("count twice"));
         assertTrue(Tool.run(1, "load", "report", file, "--save", file).contains("would replace"));

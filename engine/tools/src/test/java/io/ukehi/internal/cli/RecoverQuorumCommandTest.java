@@ -98,7 +98,7 @@ class RecoverQuorumCommandTest
     {
         raise(DoubtFile.UNBOUNDED);
         assertEquals(0, run("", "recover-quorum", directory.toString(), "--yes"));
-        assertTrue(printed.contains("behind 5, nobody knows how many"), printed);
+        assertTrue(printed.contains("after 5, nobody knows how many"), printed);
         assertEquals(0, doubtfulTo());
     }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code ukehi wal ...} on real directories: native ones, older ones, sound and damaged. */
+/** {@code ukehi wal ...} on real directories: native ones, older ones, valid and damaged. */
 class WalCommandTest
 {
     private static final int SEGMENT_LENGTH = 16 * 1024;
@@ -48,7 +48,7 @@ class WalCommandTest
     private Path directory;
     private Path target;
 
-    /** A log of several segments, closed in order, of member 3. */
+    /** A log of several segments, closed cleanly, of member 3. */
     @BeforeEach
     void fill()
     {
@@ -121,12 +121,12 @@ class WalCommandTest
     }
 
     @Test
-    void shouldInspectASoundDirectory()
+    void shouldInspectAValidDirectory()
     {
         final String text = run(0, "wal", "inspect", directory.toString());
         for (final String part : new String[]{
-            "wal-00000000.seg", SECOND, "clean", "unused", "1 to 400, the last of term 9", "closed in order: yes",
-            "term 9, vote for 2, 2 of 2 copies sound", "member 3 of group 1 of cluster 7, log 0000000000000037"})
+            "wal-00000000.seg", SECOND, "clean", "unused", "1 to 400, the last of term 9", "closed cleanly: yes",
+            "term 9, vote for 2, 2 of 2 copies valid", "member 3 of group 1 of cluster 7, log 0000000000000037"})
         {
             assertTrue(text.contains(part), part + " is not in:\n" + text);
         }
@@ -143,7 +143,7 @@ class WalCommandTest
     @Test
     void shouldVerifyWithoutAnExitCodeWhenNothingIsDamaged()
     {
-        assertTrue(run(0, "wal", "verify", directory.toString()).contains("sound: "));
+        assertTrue(run(0, "wal", "verify", directory.toString()).contains("valid: "));
         assertTrue(run(0, "wal", "verify", resource("v2").toString()).contains("entries 1 to 60"));
     }
 
@@ -386,7 +386,7 @@ class WalCommandTest
     }
 
     @Test
-    void shouldSaveEverythingOfASoundLog()
+    void shouldSaveEverythingOfAValidLog()
     {
         final String text = run(0, "wal", "salvage", directory.toString(), target.toString());
         assertTrue(text.contains("nothing that was durable is left out"), text);
@@ -447,7 +447,7 @@ class WalCommandTest
     }
 
     @Test
-    void shouldKeepTermAndVoteOfTheCopyThatIsSound() throws IOException
+    void shouldKeepTermAndVoteOfTheCopyThatIsValid() throws IOException
     {
         flip("hard-state", 20);
         run(1, "wal", "verify", directory.toString());

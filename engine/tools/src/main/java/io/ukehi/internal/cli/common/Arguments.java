@@ -52,7 +52,7 @@ public final class Arguments
         }
     }
 
-    /** @param commandLine all arguments of the process, each with a zero byte behind it: ours are the last ones. */
+    /** @param commandLine all arguments of the process, each with a zero byte after it: ours are the last ones. */
     static String[] asGiven(final String[] decoded, final byte[] commandLine, final Charset platform)
     {
         final List<byte[]> given = split(commandLine);

@@ -22,7 +22,7 @@ public final class ClusterOptions
     /** Exit code for "no answer" where 1 would be an answer, such as "no such value" or "not stored". */
     public static final int EXIT_UNKNOWN = 4;
 
-    /** Of {@code ukehi dev}. */
+    /** The endpoints of {@code ukehi dev}. */
     public static final String DEV_ENDPOINTS = "1=localhost:9101,2=localhost:9102,3=localhost:9103";
 
     private static final long TURN_NS = TimeUnit.SECONDS.toNanos(1);
@@ -80,7 +80,7 @@ public final class ClusterOptions
         return local;
     }
 
-    /** Of the chosen group. With several groups there must be one. */
+    /** The settings for the chosen group. If there are several groups, the user must have chosen one. */
     public ClientContext context()
     {
         final List<ClientContext> contexts = contexts();
@@ -92,14 +92,14 @@ public final class ClusterOptions
         return contexts.getFirst();
     }
 
-    /** Of the group in which keys are. A command is about keys of one group. */
+    /** The settings for the group that holds some keys. All keys of a command must be in one group. */
     public ClientContext contextOf(final Iterable<byte[]> keys)
     {
         final List<ClientContext> contexts = contextsOfKeys();
         return contexts.get(indexOf(keys));
     }
 
-    /** Of all groups, or of the one that the option or the client's setting chooses. */
+    /** The settings for all groups, or for the one that the option or the client's setting chooses. */
     public List<ClientContext> contexts()
     {
         final List<ClientContext> all = contextsOfKeys();
@@ -108,7 +108,7 @@ public final class ClusterOptions
         return isSet ? List.of(given().groups(groupCount)) : all;
     }
 
-    /** Of the groups in which keys may be. Only the option puts a key elsewhere than the ring does. */
+    /** The settings for the groups that may hold keys. Only the option puts a key elsewhere than the ring does. */
     public List<ClientContext> contextsOfKeys()
     {
         if (0 == groupCount)
@@ -208,7 +208,7 @@ public final class ClusterOptions
     /**
      * Checks the options against the number of groups.
      *
-     * @param told by a member; 0 if none says it.
+     * @param told the number of groups that a member has reported; 0 if none reports it.
      */
     public void onGroupCount(final int told)
     {

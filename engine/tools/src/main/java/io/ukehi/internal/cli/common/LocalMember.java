@@ -29,7 +29,7 @@ public final class LocalMember
     private static final Path CONFIG = Path.of("/etc/ukehi/node.properties");
     private static final Path VARIABLES = Path.of("/etc/default/ukehi");
 
-    /** By the names of their variables. */
+    /** The settings, by the names of their environment variables. */
     private final Map<String, String> values = new HashMap<>();
     private final List<NodeAddress> members;
 
@@ -114,7 +114,7 @@ public final class LocalMember
         {
             context.groupId((int)number("ukehi.group.id", 0));
         }
-        // While security is switched, some members may be without it, and all take plain clients.
+        // While security is being switched on or off, some members may lack it, and all accept plain clients.
         final String security = get("ukehi.security.dir", "");
         if (null == context.securityDirectoryName() && !security.isEmpty() &&
             !Boolean.parseBoolean(get("ukehi.security.plain", "false")))

@@ -24,8 +24,9 @@ public final class MarkedProcesses implements AutoCloseable
     private static final long POLL_MS = 20;
 
     /**
-     * Reads from a pipe that this process holds open. The pipe ends with this process; if no word came before, it was
-     * killed. The shell then looks for marked processes for a second, since the command may be about to start.
+     * A script that reads from a pipe that this process holds open. The pipe closes when this process exits. If nothing
+     * came through it before, this process was killed. The shell then looks for marked processes for a second, since
+     * the command may be about to start.
      */
     private static final String WATCHER = """
         trap '' HUP INT TERM

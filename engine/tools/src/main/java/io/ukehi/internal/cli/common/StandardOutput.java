@@ -62,8 +62,8 @@ public final class StandardOutput extends FilterOutputStream
     /**
      * Exit code of a command after all its output. Prints a message if not all could be written.
      *
-     * @param code   of the command itself.
-     * @param ofLoss instead of 0 if not all could be written.
+     * @param code   the exit code of the command itself.
+     * @param ofLoss the exit code that replaces 0 if not all could be written.
      */
     public int exitCode(final int code, final int ofLoss)
     {

@@ -4,29 +4,29 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the end of the process after SIGTERM or Ctrl-C until this is closed. Open it before the resources that must be
- * closed in order, so that it is closed after them.
+ * Delays the exit of the process after SIGTERM or Ctrl-C until this is closed. Open it before the resources that must
+ * be closed cleanly, so that it is closed after them.
  * <p>
  * It does not wait for the thread that closes it: that thread may call {@link System#exit}, which does not return while
  * the process ends.
  */
 public final class StopSignal implements AutoCloseable
 {
-    private static final long PATIENCE_MS = 5_000;
+    private static final long DEFAULT_TIMEOUT_MS = 5_000;
 
-    private final long patienceMs;
+    private final long timeoutMs;
     private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
 
     public StopSignal()
     {
-        this(PATIENCE_MS);
+        this(DEFAULT_TIMEOUT_MS);
     }
 
-    /** @param patienceMs longest delay of the end. */
-    public StopSignal(final long patienceMs)
+    /** @param timeoutMs the longest delay of the exit. */
+    public StopSignal(final long timeoutMs)
     {
-        this.patienceMs = patienceMs;
+        this.timeoutMs = timeoutMs;
         try
         {
             Runtime.getRuntime().addShutdownHook(new Thread(this::holdBack, "stop-signal"));
@@ -43,7 +43,7 @@ public final class StopSignal implements AutoCloseable
         asked.countDown();
         try
         {
-            closed.await(patienceMs, TimeUnit.MILLISECONDS);
+            closed.await(timeoutMs, TimeUnit.MILLISECONDS);
         }
         catch (final InterruptedException ignore)
         {

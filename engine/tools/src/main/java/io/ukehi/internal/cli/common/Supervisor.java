@@ -64,7 +64,7 @@ public final class Supervisor
             return;
         }
         answer = null == answer ? question.get() : answer;
-        // A refusal shows as well that the duty cycle runs.
+        // A refusal also shows that the duty cycle runs.
         if (answer.isDone())
         {
             answer = null;

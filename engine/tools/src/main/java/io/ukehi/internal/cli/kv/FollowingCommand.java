@@ -30,10 +30,10 @@ abstract class FollowingCommand extends ClusterCommand
             "with what happens next.")
     Position from;
 
-    @Option(names = "--positions", description = "Begins each line with the position behind it, for --from.")
+    @Option(names = "--positions", description = "Begins each line with the position after it, for --from.")
     private boolean isPositioned;
 
-    @Option(names = "--count", paramLabel = "N", description = "Ends after so many lines.")
+    @Option(names = "--count", paramLabel = "N", description = "Exits after this many lines.")
     long count = Long.MAX_VALUE;
 
     private final List<Source> sources = new ArrayList<>();

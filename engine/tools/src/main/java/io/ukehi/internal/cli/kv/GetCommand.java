@@ -49,7 +49,7 @@ public final class GetCommand extends ClusterCommand
     @Parameters(index = "0", paramLabel = "KEY")
     private String key;
 
-    /** With only its argument. */
+    /** Creates the command with only its argument, and no options. */
     public static GetCommand of(final String key)
     {
         final GetCommand command = new GetCommand();

@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
         "Exit code 4 if it is unknown whether some values are stored.")
 public final class ImportCommand extends ClusterCommand
 {
-    /** Entries under way at a time, and their bytes. */
+    /** The most entries in flight at a time, and the most bytes in them. */
     private static final int BATCH = 256;
     private static final int BATCH_LENGTH = 4 * 1024 * 1024;
     private static final long POLL_INTERVAL_NS = 20_000;

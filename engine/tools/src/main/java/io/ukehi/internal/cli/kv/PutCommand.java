@@ -28,7 +28,7 @@ public final class PutCommand extends ClusterCommand
         description = "Removes the key after this time: a number with ms, s, m, h or d.")
     private Long ttlNs;
 
-    /** With only its arguments. */
+    /** Creates the command with only its arguments, and no options. */
     public static PutCommand of(final String key, final String value)
     {
         final PutCommand command = new PutCommand();

@@ -23,10 +23,10 @@ enum ScanFormat
     /** Key, tab, value, as they are. */
     PLAIN,
 
-    /** Fields between tabs; {@code \t \n \r \\}, and {@code \xHH} for other control characters and what is no UTF-8. */
+    /** Fields between tabs; {@code \t \n \r \\}, and {@code \xHH} for other control characters and invalid UTF-8. */
     ESCAPED,
 
-    /** An object. The name of bytes that are no UTF-8 ends with {@code Base64}. */
+    /** A JSON object. If a field's bytes are not UTF-8, its name has the suffix {@code Base64}. */
     JSON;
 
     private static final int DELETE = 0x7F;
@@ -106,7 +106,7 @@ enum ScanFormat
         return symbol >= 0 && symbol < ' ' || DELETE == symbol;
     }
 
-    /** Null if the bytes are no UTF-8. */
+    /** Null if the bytes are not UTF-8. */
     private static String text(final byte[] bytes)
     {
         try

@@ -14,7 +14,7 @@ import org.agrona.CloseHelper;
 /** The entries of all groups that begin with a prefix, in the order of their keys. Fetches them page by page. */
 final class StoreScan implements AutoCloseable
 {
-    /** Entries of all groups in memory. So many of the longest values fit into this process. */
+    /** The most entries of all groups in memory. This many of the longest values fit into this process. */
     static final int PAGE = 100;
 
     private final List<UkehiClient> clients = new ArrayList<>();

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "tail",
     description = "Prints the commands that the key-value store applies, as they are applied: index, time, " +
         "operation, key and value, separated by tabs, with control characters escaped. With several groups, each " +
-        "line begins with its group. Ends when it is interrupted.")
+        "line begins with its group. Runs until it is interrupted.")
 public final class TailCommand extends FollowingCommand implements LogListener
 {
     @Spec

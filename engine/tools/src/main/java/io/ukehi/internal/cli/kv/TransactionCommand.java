@@ -91,7 +91,7 @@ public final class TransactionCommand extends ClusterCommand
         {
             addConditions(transaction, conditions);
             addOperations(transaction);
-            // Beyond a limit it is refused before anybody is asked.
+            // A transaction that exceeds a limit is refused before any member is asked.
             transaction.encode(new ExpandableArrayBuffer(), 0);
             return transaction;
         }

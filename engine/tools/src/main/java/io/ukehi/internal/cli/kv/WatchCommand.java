@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = "Prints each change of a key as it happens: revision, put or delete, key and value, separated by " +
-        "tabs, with control characters escaped. Ends when it is interrupted.")
+        "tabs, with control characters escaped. Runs until it is interrupted.")
 public final class WatchCommand extends FollowingCommand implements KvWatchListener
 {
     @Option(names = "--prefix", description = "Watches all keys that begin with KEY.")

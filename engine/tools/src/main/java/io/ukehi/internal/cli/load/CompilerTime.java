@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class CompilerTime
 {
     private final List<ProcessHandle> processes;
-    /** By the thread's directory in /proc. A JVM ends compiler threads that it no longer needs. */
+    /** CPU times by the thread's directory in /proc. They are kept because a JVM ends idle compiler threads. */
     private final Map<File, Long> timesNs = new HashMap<>();
 
     public CompilerTime(final List<ProcessHandle> processes)

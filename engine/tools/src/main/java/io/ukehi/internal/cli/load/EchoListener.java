@@ -18,7 +18,7 @@ public interface EchoListener
      * As above, where it is known where the command stands in the log.
      *
      * @param stampNs the command's first eight bytes.
-     * @param index   of its entry.
+     * @param index   the index of the command's entry.
      */
     default void onEcho(final long stampNs, final long index)
     {
@@ -36,7 +36,7 @@ public interface EchoListener
         onLost();
     }
 
-    /** Each command under way may be lost, or may still come back. A closed loop replaces them all. */
+    /** Each command in flight may be lost, or may still come back. A closed loop replaces them all. */
     default void onAllInDoubt()
     {
     }

@@ -26,14 +26,14 @@ public final class FsyncProbe
     }
 
     /**
-     * Writes and forces a temporary file again and again, for a second at most.
+     * Writes and fsyncs a temporary file again and again, for a second at most.
      *
-     * @param directory on the disk.
-     * @param length    of each write in bytes.
+     * @param directory a directory on the disk.
+     * @param length    the length of each write in bytes.
      */
     public static Histogram timesNs(final Path directory, final int length) throws IOException
     {
-        final Path file = Files.createTempFile(directory, "force", ".tmp");
+        final Path file = Files.createTempFile(directory, "fsync", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE))
         {
             // The file has its length first, as the log's files have.

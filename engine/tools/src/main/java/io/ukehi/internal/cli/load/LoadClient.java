@@ -29,14 +29,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Ukehi's client of one group, for the load generator. An {@link EchoStateMachine} gets the generator's bytes as they
  * are, and the store gets them as the value of a put. A command has come back when its reply arrives, unless the caller
- * chooses another way: a watch, a subscriber of the log, or a message.
+ * chooses another way: a watch, a log subscriber, or a message.
  */
 public final class LoadClient implements EchoClient, ReplyListener, QueryListener, LogListener
 {
     /** A member refuses more queries of a client. A read that is due waits here instead, and that time counts. */
     public static final int MAX_READS = ClientFrontendConfig.QUERY_LIMIT;
 
-    /** Of one poll, for the clients of all loads. */
+    /** The limit of one poll, for the clients of all loads. */
     public static final int FRAGMENT_LIMIT = 256;
 
     /** For stale reads; the default of {@code ukehi get}. */
@@ -44,7 +44,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
 
     private final UkehiClient client;
     private final LoadKeys keys;
-    /** By correlation id, because the store's replies do not have them. */
+    /** The stamps by correlation id, because the store's replies do not contain them. */
     private final Long2LongHashMap stampsNs = new Long2LongHashMap(Long.MIN_VALUE);
     /** All that this client has had. A subscriber also gets the commands of other clients. */
     private final LongHashSet sessionIds = new LongHashSet();
@@ -95,7 +95,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     }
 
     /**
-     * Adds a subscriber of the log, which this closes.
+     * Adds a log subscriber, which this closes.
      *
      * @param isEcho whether a command has come back when the subscriber gets it.
      */

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Sends commands and times their echoes, in the same way for every system, on one thread. It makes one run.
  * <p>
- * In a <b>closed loop</b> a fixed number of commands is under way, and the next is due when one ends. In an <b>open
+ * In a <b>closed loop</b> a fixed number of commands is in flight, and the next is due when one ends. In an <b>open
  * loop</b> commands are due at a steady rate. Latency counts from when a command was due, not from when it could be
  * sent. So a system that holds up one command makes all later ones late too.
  */
@@ -104,14 +104,14 @@ public final class LoadGenerator
         return this;
     }
 
-    /** Keeps so many commands under way: with 1, the latency; with many, the highest rate. */
+    /** Keeps this many commands in flight. One measures the latency, and many measure the highest rate. */
     public LoadResult closedLoop(final int count, final long warmupNs, final long measureNs)
     {
         outstanding = count;
         return run(warmupNs, measureNs);
     }
 
-    /** So many commands a second, each due at its own time, whether or not those before it have come back. */
+    /** Sends this many commands a second. Each is due at its own time, even if earlier ones have not come back. */
     public LoadResult openLoop(final long perSecond, final long warmupNs, final long measureNs)
     {
         intervalNs = 1e9 / perSecond;

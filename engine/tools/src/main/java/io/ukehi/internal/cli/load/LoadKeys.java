@@ -33,9 +33,9 @@ public final class LoadKeys
 
     private static final int KEY_LENGTH = 32;
     private static final int DIGITS = 8;
-    /** A load takes at most one in so many of the store's free bytes. Applications and other loads need the rest. */
+    /** A load takes at most the store's free bytes divided by this. Applications and other loads need the rest. */
     private static final int ROOM_DIVISOR = 10;
-    /** What it takes at most of a store that does not tell its limit. */
+    /** The most bytes that a load takes of a store that does not report its limit. */
     private static final long ROOM_IF_UNKNOWN = 4 << 20;
     private static final int REMOVAL_ATTEMPTS = 3;
 
@@ -145,7 +145,7 @@ public final class LoadKeys
 
     /**
      * Removes the keys, and checks that none is left. The client must be the one that has sent the puts: the cluster
-     * then applies those that are still under way before the deletions.
+     * then applies those that are still in flight before the deletions.
      */
     public void remove(final UkehiClient client, final long timeoutNs)
     {

@@ -26,7 +26,7 @@ final class LoadPicture
 
     private final StringBuilder svg = new StringBuilder();
     private final List<LoadReport> reports;
-    /** Powers of ten, of nanoseconds. */
+    /** Exponents of powers of ten, for latencies in nanoseconds. */
     private final int lowest;
     private final int highest;
     /** Of the chart that is being drawn. */

@@ -21,7 +21,7 @@ import org.json.JSONObject;
  *
  * @param work        what was measured.
  * @param runs        a random id for each client's run.
- * @param outstanding commands under way in all clients; 0 in an open loop.
+ * @param outstanding commands in flight in all clients; 0 in an open loop.
  * @param rate        commands due each second in all clients; 0 in a closed loop.
  * @param perSecond   answers a second.
  * @param unanswered  commands that were due and got no answer. The histogram lacks them.
@@ -131,7 +131,7 @@ record LoadReport(
             timeline.plus(other.timeline));
     }
 
-    /** For people, such as "ukehi: puts of 64 bytes, 1 under way". */
+    /** For people, such as "ukehi: puts of 64 bytes, 1 in flight". */
     String title()
     {
         return title(work, outstanding, rate) + (runs.size() > 1 ? ", " + runs.size() + " clients" : "");
@@ -140,7 +140,7 @@ record LoadReport(
     static String title(final Work work, final long outstanding, final long rate)
     {
         return work.system + ": " + work.operation + " of " + LoadTable.number(work.length) + " bytes, " +
-            (0 == rate ? LoadTable.number(outstanding) + " under way" : LoadTable.number(rate) + " a second");
+            (0 == rate ? LoadTable.number(outstanding) + " in flight" : LoadTable.number(rate) + " a second");
     }
 
     Map<String, Object> toJson()

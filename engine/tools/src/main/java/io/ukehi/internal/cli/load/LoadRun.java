@@ -39,20 +39,20 @@ public final class LoadRun
     @Option(
         names = "--outstanding",
         paramLabel = "N",
-        description = "Closed loop: keeps so many requests under way. 1 gives the lowest latency, some thousands the " +
-            "highest rate. Default: 1.")
+        description = "Closed loop: keeps this many requests in flight. 1 gives the lowest latency, some thousands " +
+            "the highest rate. Default: 1.")
     private Integer outstanding;
 
     @Option(
         names = "--rate",
         paramLabel = "PER_SECOND",
-        description = "Open loop: so many requests are due each second, whether or not the earlier ones are answered.")
+        description = "Open loop: this many requests are due each second, even if earlier ones have no answer yet.")
     private Integer rate;
 
     @Option(
         names = "--length",
         paramLabel = "BYTES",
-        description = "Of each command, or each value of the store. Default: ${DEFAULT-VALUE}.")
+        description = "The length of each command, or of each value of the store. Default: ${DEFAULT-VALUE}.")
     private int length = 64;
 
     @Option(
@@ -113,7 +113,7 @@ public final class LoadRun
         return length;
     }
 
-    /** Requests under way in a closed loop; 0 in an open one. */
+    /** Requests in flight in a closed loop; 0 in an open one. */
     public int outstanding()
     {
         return null != rate ? 0 : null == outstanding ? 1 : outstanding;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class MachineWatch implements AutoCloseable
 {
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** The counts are read so long before the earliest measurement, which then begins on time. */
+    /** The counts are read this long before the earliest measurement, so that it begins on time. */
     private static final long LEAD_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private record Counts(long atNs, long compiledNs, long othersCpuNs, DiskCounts disk)
@@ -33,7 +33,7 @@ public final class MachineWatch implements AutoCloseable
     private final BooleanSupplier isCramped;
     private final Standstill standstill = new Standstill();
     private final GarbageCollectorMXBean[] collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
-        // These have the time of work beside the program, which is no pause.
+        // These beans report concurrent work, which does not pause the program.
         .filter(collector -> !collector.getName().endsWith("Cycles")).toArray(GarbageCollectorMXBean[]::new);
     private final Thread thread = Thread.ofPlatform().name("machine-watch").daemon().unstarted(this::watch);
 

@@ -2,8 +2,8 @@ package io.ukehi.internal.cli.load;
 
 /**
  * Adds up how long this machine has stood still, from how late a thread wakes that only sleeps. A host stops a virtual
- * machine in this way, and a container's CPU limit stops its processes. The JVM's own pauses for garbage do not count,
- * because the measured program causes them. One thread reports, and any thread reads.
+ * machine in this way, and a container's CPU limit stops its processes. The JVM's own pauses for garbage collection do
+ * not count, because the measured program causes them. One thread reports, and any thread reads.
  */
 final class Standstill
 {
@@ -16,7 +16,7 @@ final class Standstill
      * The thread has woken.
      *
      * @param lateNs      how much later than it had asked.
-     * @param collectedNs time of the JVM's pauses for garbage since it woke before.
+     * @param collectedNs time of the JVM's pauses for garbage collection since it woke before.
      */
     void onWoken(final long lateNs, final long collectedNs)
     {

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Ends a warm-up after its least time, as soon as the compilers are quiet or its longest time is over. */
+/** Ends a warm-up once its minimum time has passed, and either the compilers are quiet or its maximum time is over. */
 public final class WarmUp
 {
     /** The compilers are quiet while they take less than this share of one CPU. */

@@ -41,8 +41,8 @@ import org.agrona.concurrent.SystemNanoClock;
 public record ClusterRestore(List<BackupFile.Part> groups, Configuration configuration)
 {
     /**
-     * Terms that are left out. The old cluster had elections after the backup, and its fencing tokens begin with their
-     * terms. Those of the new cluster must be higher, so that a protected resource accepts them.
+     * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
+     * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
      */
     static final long SKIPPED_TERMS = RaftConfig.SKIPPED_TERMS;
 
@@ -57,7 +57,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
      *
      * @param backup   file to read.
      * @param members  of the new cluster, as in {@code ukehi.members}.
-     * @param identity of the new cluster; 0 to draw one.
+     * @param identity of the new cluster; 0 to choose one at random.
      * @throws IllegalArgumentException if the list is invalid.
      * @throws StorageException         if the backup is damaged.
      */
@@ -77,11 +77,11 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         {
             throw new IllegalArgumentException(String.join("\n  ", problems));
         }
-        final long drawn = 0 == identity ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : identity;
+        final long chosen = 0 == identity ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : identity;
         return Configuration.of(
             addresses.stream().mapToInt(NodeAddress::id).toArray(), new int[0],
             addresses.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)))
-            .withIdentity(drawn);
+            .withIdentity(chosen);
     }
 
     /** Describes the state of each group. */
@@ -160,7 +160,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
             }
             finally
             {
-                // Does nothing if it was closed in order.
+                // This does nothing if it was already closed cleanly.
                 member.log().abandon();
             }
         }

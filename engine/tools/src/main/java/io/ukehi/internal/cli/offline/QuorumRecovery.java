@@ -42,8 +42,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <b>The members need not agree beforehand.</b> Each appends a configuration of the new voters to its own log, with the
  * term of its last entry plus {@link ClusterRestore#SKIPPED_TERMS}. The entry depends on nothing but the log and the
  * voters. So two such entries with the same index and term are the same, after the same entries (Log Matching), and
- * the logs keep their order of being up to date. Each member then waits for all the others as its witnesses, so the
- * most complete log wins the election. Its leader replaces the other entries, and draws a new identity.
+ * the logs keep their order of being up to date. Each member then waits for all the other voters, so the
+ * most complete log wins the election. Its leader replaces the other entries, and chooses a new identity at random.
  * <p>
  * <b>The incarnation</b> of several voters follows from the voters, the old identity, and the operator's name for this
  * recovery. So a member does not hear those that were given other voters, or that come from an earlier recovery.
@@ -147,7 +147,7 @@ public final class QuorumRecovery
         }
     }
 
-    /** Whether an entry is the one that a recovery has appended. No election leaves out exactly so many terms. */
+    /** Whether an entry is the one that a recovery has appended. No election skips exactly that many terms. */
     static boolean isOwnEntry(final long termBefore, final long term)
     {
         return term - termBefore == ClusterRestore.SKIPPED_TERMS;
@@ -290,7 +290,7 @@ public final class QuorumRecovery
             log.flush();
         }
         while (log.flusher().doWork() > 0);
-        Invariant.check(log.durableIndex() == index, "what was forced is durable", index, log.durableIndex());
+        Invariant.check(log.durableIndex() == index, "what was synced is durable", index, log.durableIndex());
         return index;
     }
 }

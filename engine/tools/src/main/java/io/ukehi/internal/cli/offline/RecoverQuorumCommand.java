@@ -59,7 +59,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             "date and time. Give each of them the same, also when you repeat the command without a lost voter.")
     private String name = "";
 
-    /** One group of the member, and what its log ends with. */
+    /** One group of the member, and the end of its log. */
     private record Group(Path directory, FileStorage storage, WalReport report, LogEnd found)
     {
         static Group of(final Path directory, final FileStorage storage)
@@ -85,7 +85,7 @@ public final class RecoverQuorumCommand implements Callable<Integer>
             return isRecovering() ? found.beforeRecovery() : found;
         }
 
-        /** Of the last committed entry; null if it has none. */
+        /** The time of the last committed entry; null if it has none. */
         String time()
         {
             final long timeNs = end().committed().timeNs();
@@ -305,10 +305,10 @@ public final class RecoverQuorumCommand implements Callable<Integer>
     {
         describe(member.directory, report);
         final long doubtfulTo = report.doubt().doubtfulTo();
-        // A copy that waits for witnesses has no record of a doubt.
+        // A copy that waits for the other voters has no record of a doubt.
         final boolean isUnbounded = DoubtFile.UNBOUNDED == doubtfulTo || 0 == doubtfulTo;
         System.out.println("This member may have acknowledged entries " +
-            (isUnbounded ? "behind " + report.lastIndex() + ", nobody knows how many," :
+            (isUnbounded ? "after " + report.lastIndex() + ", nobody knows how many," :
             "from " + (report.lastIndex() + 1) + " to " + doubtfulTo) +
             " that it does not have. If no remaining member has them, they are lost, although clients were told that " +
             "they are durable.");

@@ -59,12 +59,12 @@ final class StoppedMember
     }
 
     /** Tells the operator if the change is not made. */
-    private static boolean isGiven(final boolean isAgreement)
+    private static boolean isGiven(final boolean isConfirmed)
     {
-        if (!isAgreement)
+        if (!isConfirmed)
         {
             System.out.println("nothing was changed");
         }
-        return isAgreement;
+        return isConfirmed;
     }
 }

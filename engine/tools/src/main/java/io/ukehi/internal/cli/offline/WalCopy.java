@@ -32,10 +32,10 @@ import picocli.CommandLine.Parameters;
  * Copies the entries of a {@link WalReader} to an empty directory, as a native log on which a node can start. {@code
  * ukehi wal convert} and {@code ukehi wal salvage} use it, with its options.
  * <p>
- * It writes term and vote, then the log, which it closes in order, and the identity last. A node refuses a directory
+ * It writes term and vote, then the log, which it closes cleanly, and the identity last. A node refuses a directory
  * with a log and no identity, so it never starts on an unfinished copy.
  * <p>
- * <b>Term and vote.</b> The copy keeps a sound record of the source, but its term is at least that of the last entry.
+ * <b>Term and vote.</b> The copy keeps a valid record of the source, but its term is at least that of the last entry.
  * If the source has none, the member's votes are unknown. Then the copy begins in a term after that of the last entry
  * and after {@code --term-seen}, in which the member cannot have voted.
  */
@@ -78,7 +78,7 @@ final class WalCopy
      * @param entries    number of copied entries.
      * @param term       in which the copy begins.
      * @param votedFor   in that term, 0 for nobody.
-     * @param isVoteLost whether the source had no sound record of term and vote.
+     * @param isVoteLost whether the source had no valid record of term and vote.
      */
     record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost)
     {
@@ -167,7 +167,7 @@ final class WalCopy
         }
         if (found.hasHole() && !mayLeaveOut)
         {
-            throw new StorageException(found.faults().getLast() + ". What is intact before it can be had by " +
+            throw new StorageException(found.faults().getLast() + ". To copy the intact entries before it, run " +
                 "`ukehi wal salvage DIR TARGET`");
         }
         // A directory of the earlier implementation has only the log.
@@ -209,7 +209,7 @@ final class WalCopy
         return new Result(found, entries, term, votedFor, isVoteLost);
     }
 
-    /** If other members' terms are unknown, the distance is that of a node which starts on such a directory. */
+    /** If the other members' terms are unknown, this skips as many terms as a node that starts on such a directory. */
     private long firstTerm(final WalReport found)
     {
         return 0 == termSeen ? OlderLogs.firstTerm(found.lastTerm()) : Math.max(found.lastTerm(), termSeen) + 1;

@@ -17,7 +17,7 @@ import picocli.CommandLine.TypeConversionException;
 final class WalPolicy
 {
     @Option(names = "--policy", paramLabel = "POLICY", converter = Names.class,
-        description = "truncate, refuse or alert, as ukehi.corruption.policy. refuse ends with exit code 1 if " +
+        description = "truncate, refuse or alert, as ukehi.corruption.policy. refuse exits with 1 if " +
             "durable data is damaged; the others use what lies before the damage. inspect and verify print what a " +
             "node with this policy would do.")
     private CorruptionPolicy policy;
@@ -38,7 +38,7 @@ final class WalPolicy
         }
     }
 
-    /** Whether a command may use the entries before the damage although the log goes on behind it. */
+    /** Whether a command may use the entries before the damage although the log goes on after it. */
     boolean mayLeaveOut(final boolean byDefault)
     {
         return null == policy ? byDefault : CorruptionPolicy.REFUSE_START != policy;
@@ -71,7 +71,7 @@ final class WalPolicy
             start.firstIndex() + " to " + start.lastIndex()));
         if (start.tornBytes() > 0)
         {
-            out.println("                cut a torn tail: overwrite " + start.tornBytes() +
+            out.println("                truncate a torn tail: overwrite " + start.tornBytes() +
                 " bytes after the last entry with zeros");
         }
         start.setAside().forEach(name -> out.println("                keep as " + name + " what follows the damage"));

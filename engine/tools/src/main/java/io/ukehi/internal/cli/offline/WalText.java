@@ -41,13 +41,13 @@ final class WalText
         final WalReport.Mark mark = report.mark();
         out.println("entries         " + entries(report));
         out.println("durable mark    " + (null == mark ? "none" : String.format(
-            "everything up to entry %d (offset %d of %s); committed up to %d; closed in order: %s; boot id %016x",
+            "everything up to entry %d (offset %d of %s); committed up to %d; closed cleanly: %s; boot id %016x",
             mark.durableIndex(), mark.durablePosition(), mark.file(), mark.commitIndex(), mark.isClean() ? "yes" : "no",
             mark.bootId())));
         final HardStateFile.HardState hard = report.hardState();
         out.println("term and vote   " + (0 == hard.soundCopies() ? (hard.exists() ? "damaged" : "no file") :
             "term " + hard.term() + ", vote for " + (0 == hard.votedFor() ? "nobody" : hard.votedFor()) + ", " +
-            hard.soundCopies() + " of 2 copies sound"));
+            hard.soundCopies() + " of 2 copies valid"));
         final DoubtFile.Doubt doubt = report.doubt();
         out.println("doubt           " + (0 == doubt.doubtfulTo() ? "none" :
             "may have acknowledged entries up to " + (DoubtFile.UNBOUNDED == doubt.doubtfulTo() ? "any" :

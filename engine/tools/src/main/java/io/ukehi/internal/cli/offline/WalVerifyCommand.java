@@ -36,7 +36,7 @@ final class WalVerifyCommand implements Callable<Integer>
         output.explain();
         WalText.faults(report, System.out);
         policy.rehearse(directory, report, System.out);
-        output.print((report.isSound() ? "sound: " : "damaged: ") + report.segments().size() +
+        output.print((report.isSound() ? "valid: " : "damaged: ") + report.segments().size() +
             " segments, entries " + WalText.entries(report), WalText.values(report));
         return report.isSound() ? 0 : 1;
     }

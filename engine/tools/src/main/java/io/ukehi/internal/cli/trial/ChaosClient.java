@@ -26,7 +26,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One client of a chaos run, on a thread of its own: one operation after the other, each written down. */
+/** One client of a chaos run, on a thread of its own. It performs one operation at a time, and records each. */
 public final class ChaosClient implements Runnable
 {
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(2);
@@ -38,7 +38,7 @@ public final class ChaosClient implements Runnable
     public final long[] readCounts = new long[Consistency.values().length];
     /** Reads answered that went through the log. */
     public long logReadCount;
-    /** What ended it other than {@link #stop()}; null if nothing did. */
+    /** The failure that ended this client; null if it runs, or was ended by {@link #stop()}. */
     public volatile Throwable failure;
 
     private final int number;
@@ -79,13 +79,13 @@ public final class ChaosClient implements Runnable
         this.random = new Random(seed);
     }
 
-    /** Any thread: no more operations. */
+    /** Makes the client begin no more operations. Any thread may call this. */
     public void stop()
     {
         isStopping = true;
     }
 
-    /** Any thread: the next operation uses a client with a new context. */
+    /** Makes the next operation use a client with a new context. Any thread may call this. */
     public void reopen()
     {
         isReopening = true;

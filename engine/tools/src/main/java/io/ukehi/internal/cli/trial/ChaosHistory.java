@@ -22,7 +22,7 @@ public final class ChaosHistory
     private static final String[] OPS = {"put", "get", "del", "cas"};
     private static final String[] OUTCOMES = {"unknown", "ok", "fail"};
 
-    /** One operation. Times are nanoseconds since the begin of the run. */
+    /** One operation. Times are nanoseconds since the start of the run. */
     public static final class Row
     {
         int client;

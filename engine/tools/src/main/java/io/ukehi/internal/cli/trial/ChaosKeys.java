@@ -4,7 +4,7 @@ import java.util.Random;
 
 /**
  * The keys in use: few, so that clients conflict. A key is replaced after a while, or when several operations on it
- * have an unknown outcome, so that the checker can decide its history. Any thread.
+ * have an unknown outcome, so that the checker can decide its history. Thread-safe.
  */
 public final class ChaosKeys
 {

@@ -212,7 +212,7 @@ public final class ChaosSecurity
         return stepCount >= steps.size();
     }
 
-    /** New terms, but for those during this class's restarts. */
+    /** The number of new terms, except those that began while this class restarted members. */
     public long electionCount()
     {
         return electionCount;

@@ -21,7 +21,7 @@ public final class DemoWrites
     /** Unknown writes that are there. */
     public long foundUnknownCount;
 
-    /** Number of keys. No more writes may be under way, so that no two of them have the same key. */
+    /** The number of keys. At most this many writes may be in flight, so that no two of them have the same key. */
     final int keyCount;
     private final UnsafeBuffer expected;
     private final BitSet acknowledged = new BitSet();

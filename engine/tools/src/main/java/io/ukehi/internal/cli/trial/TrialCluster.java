@@ -24,7 +24,7 @@ import org.agrona.IoUtil;
  */
 public final class TrialCluster implements AutoCloseable
 {
-    /** By its name, because it uses this package. */
+    /** The main class is given by its name, because it depends on this package. */
     private static final String TOOL = "io.ukehi.cli.UkehiTool";
 
     /** Shared memory that the media driver of a member may need. */
@@ -38,7 +38,7 @@ public final class TrialCluster implements AutoCloseable
     private final Path directory;
     private final String driverDirectory;
     private final ChaosNetwork network;
-    /** For the peers of each member, then for its clients. In a namespace of its own a member has all ports. */
+    /** The peer ports of all members, then their client ports. In a namespace of its own a member can use any port. */
     private final int[] ports;
     private final StringBuilder commonSettings = new StringBuilder();
     private final Map<Integer, String> ownSettings = new HashMap<>();
@@ -47,7 +47,7 @@ public final class TrialCluster implements AutoCloseable
 
     /**
      * @param directory       of settings, data and output.
-     * @param driverDirectory of the members' media drivers, with {@code -ID} behind it; removed at the end.
+     * @param driverDirectory of the members' media drivers, with {@code -ID} appended; removed at the end.
      * @param network         null for loopback, without partitions.
      */
     public TrialCluster(
@@ -221,13 +221,13 @@ public final class TrialCluster implements AutoCloseable
             {
                 final List<String> lines = Files.readAllLines(output(id));
                 throw new IllegalStateException(
-                    "member " + id + " has ended with code " + processes[id].exitValue() + ": " +
+                    "member " + id + " has exited with code " + processes[id].exitValue() + ": " +
                     String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size())));
             }
         }
     }
 
-    /** Ends all that run: asks them to (SIGTERM), and kills those that stand still. */
+    /** Stops all running members with SIGTERM, and kills those that are paused. */
     @Override
     public void close()
     {

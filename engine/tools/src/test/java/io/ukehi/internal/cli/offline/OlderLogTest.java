@@ -87,7 +87,7 @@ class OlderLogTest
 
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
-    void shouldTellATornTailWhereverTheLastSegmentWasCut(final String name)
+    void shouldTellATornTailWhereverTheLastSegmentWasTruncated(final String name)
     {
         final SimDisk disk = OlderFixtures.disk(name);
         final byte[] whole = disk.contents(LAST);
@@ -106,7 +106,7 @@ class OlderLogTest
 
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
-    void shouldFindDamageWhereverASegmentBeforeTheLastWasCut(final String name)
+    void shouldFindDamageWhereverASegmentBeforeTheLastWasTruncated(final String name)
     {
         final SimDisk disk = OlderFixtures.disk(name);
         final String first = disk.list()[0];
@@ -158,7 +158,7 @@ class OlderLogTest
     }
 
     @Test
-    void shouldNotReadOnBehindATornTailThatWasAppendedTo()
+    void shouldNotReadOnAfterATornTailThatWasAppendedTo()
     {
         final SimDisk disk = OlderFixtures.disk("v2");
         final byte[] whole = disk.contents(LAST);
