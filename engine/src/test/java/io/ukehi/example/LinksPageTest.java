@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Links of the manual lead somewhere, and its index and its navigation name every page. */
@@ -81,14 +79,11 @@ class LinksPageTest
     }
 
     @Test
-    void shouldNameTestsThatExist() throws IOException
+    void shouldNameTestsThatExist()
     {
         final Set<String> missing = new TreeSet<>();
         final Set<String> found = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("engine/src/test/java")))
-        {
-            files.forEach(file -> found.add(file.getFileName().toString()));
-        }
+        Repository.sources("test").forEach(file -> found.add(file.getFileName().toString()));
         Manual.pages().forEach((page, text) ->
         {
             final Matcher test = TEST.matcher(text);

@@ -110,7 +110,7 @@ class ReadModelPageTest
             store.putUnlessLock("older".getBytes(UTF_8), "1".getBytes(UTF_8));
             store.put("text", "no price");
             prices.put("older", 1L);
-            for (int runId = 0; runId < 3; runId++)
+            for (int run = 0; run < 3; run++)
             {
                 final Connection connection = DriverManager.getConnection(DATABASE);
                 final PriceTable table = new PriceTable(connection);
@@ -132,7 +132,7 @@ class ReadModelPageTest
                         prices.put(item, cents);
                     }
                 }
-                if (1 != runId)
+                if (1 != run)
                 {
                     Await.await(() -> isEqual(prices));
                 }

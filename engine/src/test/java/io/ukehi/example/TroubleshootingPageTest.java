@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The symptoms on the page are texts that the product prints, so that a reader finds them. */
@@ -22,14 +19,11 @@ class TroubleshootingPageTest
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     /** What the sources have in quotes; texts that go over several lines are in one piece. */
-    private static String texts() throws IOException
+    private static String texts()
     {
-        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("engine/src/main/java")))
-        {
-            return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)
-                .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
-                .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi"));
-        }
+        return Repository.sources("main").stream().map(Manual::read)
+            .map(source -> source.replaceAll("\"\\s*\\+\\s*\"", ""))
+            .collect(Collectors.joining("\n")) + Manual.read(Repository.ROOT.resolve("ukehi"));
     }
 
     @Test

@@ -52,7 +52,7 @@ class RefusedMessagesTest
                 HttpRequest.newBuilder(URI.create("http://" + endpoint + "/metrics")).build(),
                 HttpResponse.BodyHandlers.ofString()).body();
             assertTrue(metrics.contains("ukehi_messages_refused_total{reason=\"two leaders of one term\"} 1.0"));
-            assertTrue(metrics.contains("{reason=\"a term or sender that cannot be\"} 100.0"));
+            assertTrue(metrics.contains("{reason=\"invalid term or sender\"} 100.0"));
         }
     }
 }

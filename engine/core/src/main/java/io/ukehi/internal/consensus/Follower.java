@@ -132,7 +132,7 @@ final class Follower
         if (prevIndex < 0 || message.prevTerm > state.term() ||
             !state.log.verify(entries, message.body, message.offset, message.length))
         {
-            state.events.onRefused(message.peerId, "an append with damaged entries");
+            state.events.onRefused(message.peerId, "append with damaged entries");
             return;
         }
         final long termHere = state.log.termAt(prevIndex);
@@ -155,7 +155,7 @@ final class Follower
         }
         if (verified < 0)
         {
-            state.events.onRefused(message.peerId, "an append whose entries cannot follow");
+            state.events.onRefused(message.peerId, "append with entries out of sequence");
             return;
         }
         verifiedIndex = Math.max(verifiedIndex, verified);

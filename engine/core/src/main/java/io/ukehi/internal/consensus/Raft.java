@@ -358,7 +358,7 @@ public final class Raft implements PeerHandler
         final int fromId = message.peerId;
         if (message.term < 0 || message.term > RaftConfig.MAX_TERM || fromId == state.nodeId)
         {
-            state.events.onRefused(fromId, "a term or sender that cannot be");
+            state.events.onRefused(fromId, "invalid term or sender");
             return;
         }
         if (!isInTerm(message))
@@ -504,7 +504,7 @@ public final class Raft implements PeerHandler
     {
         if (introduction.term > RaftConfig.MAX_TERM)
         {
-            state.events.onRefused(fromId, "a term that cannot be");
+            state.events.onRefused(fromId, "invalid term");
             return false;
         }
         final Peer peer = state.peers.of(fromId);

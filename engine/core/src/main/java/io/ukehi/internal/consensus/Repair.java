@@ -80,7 +80,7 @@ final class Repair
         }
         if (!state.log.verify(verified, reply.body, reply.offset, reply.length))
         {
-            state.events.onRefused(reply.peerId, "damaged entries to repair others with");
+            state.events.onRefused(reply.peerId, "repair with damaged entries");
             return;
         }
         verified.next();

@@ -272,7 +272,7 @@ final class Replicator
         onAnswer(ack.heartbeatSequence, acceptedTo > acceptedSequence);
         if (acceptedTo > sequence || index > state.log.lastIndex())
         {
-            state.events.onRefused(peerId, "an acknowledgement of what was never sent");
+            state.events.onRefused(peerId, "acknowledgement of entries that were never sent");
             return;
         }
         if (index > Eligibility.NOTHING)

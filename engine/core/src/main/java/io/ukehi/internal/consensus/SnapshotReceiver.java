@@ -49,7 +49,7 @@ final class SnapshotReceiver
             null : state.snapshotSink.read(message.body, message.offset, message.length);
         if (null == offer || offer.term() > state.term() || null == offer.configuration())
         {
-            state.events.onRefused(message.peerId, "an offer that is none");
+            state.events.onRefused(message.peerId, "malformed snapshot offer");
             return;
         }
         if (leaderTerm == state.term() && message.attempt <= attempt)
@@ -83,7 +83,7 @@ final class SnapshotReceiver
         }
         else if (isAwaited)
         {
-            state.events.onRefused(message.peerId, "a damaged chunk of a snapshot");
+            state.events.onRefused(message.peerId, "damaged snapshot chunk");
         }
         else if (message.chunk > sink.nextChunk())
         {

@@ -205,7 +205,7 @@ final class SnapshotSender
     {
         if (wanted < 0 || wanted > stream.chunkCount() || limit < 0)
         {
-            state.events.onRefused(peerId, "a status of chunks that are not there");
+            state.events.onRefused(peerId, "snapshot status for unknown chunks");
             return;
         }
         if (!isAccepted)
