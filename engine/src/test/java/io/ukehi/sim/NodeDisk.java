@@ -2,7 +2,6 @@ package io.ukehi.sim;
 
 import java.util.IdentityHashMap;
 import java.util.Map;
-import org.jetbrains.lincheck.datastructures.Operation;
 
 /** The disk of a node, over all its runs: what fails on it, and when. */
 final class NodeDisk implements SimDiskFaults
