@@ -7,20 +7,28 @@ import io.ukehi.raft.AdminOutcome;
 /**
  * The answer to an operator's request.
  *
- * @param code {@link AdminCode#DONE} or {@link AdminCode#STARTED}, or why not.
+ * @param code the outcome as the protocol has it; see {@link #outcome()}.
  * @param text an explanation for people; may be empty.
  */
 public record AdminAnswer(AdminCode code, String text)
 {
-    /** The code as a constant of the API. */
+    /** {@link AdminOutcome#DONE} or {@link AdminOutcome#STARTED}, or why the request was refused. */
     public AdminOutcome outcome()
     {
         return Codes.as(AdminOutcome.class, code);
     }
 
-    /** Whether it is done or has begun. */
+    /** Whether the request is done or has begun. */
     public boolean isSuccess()
     {
         return AdminCode.DONE == code || AdminCode.STARTED == code;
+    }
+
+    /** @deprecated Use {@link #outcome()}. */
+    @Deprecated(since = "0.4.0")
+    @Override
+    public AdminCode code()
+    {
+        return code;
     }
 }

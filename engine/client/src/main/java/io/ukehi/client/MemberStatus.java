@@ -10,7 +10,7 @@ import io.ukehi.raft.MemberState;
  *
  * @param nodeId        id of the member.
  * @param leaderId      the leader that it knows; -1 for none.
- * @param role          its role.
+ * @param role          its state as the protocol has it; see {@link #state()}.
  * @param term          its term.
  * @param firstIndex    first index in its log.
  * @param lastIndex     last index in its log.
@@ -24,10 +24,10 @@ import io.ukehi.raft.MemberState;
  *                      nor counts for a majority. 0 if it has lost nothing, {@link #UNBOUNDED} if no bound is known.
  * @param snapshots     its snapshots.
  * @param sessionCount  clients connected to it.
- * @param identity      of the cluster that it belongs to, drawn at random when the cluster began; 0 if none has begun
- *                      there, or the member is of a version that does not tell.
+ * @param identity      the identity of its cluster, chosen at random when the cluster began; 0 if none has begun
+ *                      there, or the member runs 0.1.0.
  * @param stateSize     bytes of its state, as the state machine counts them; -1 if it does not say.
- * @param stateLimit    of those bytes, on which the members have agreed; -1 if there is none, or it does not say.
+ * @param stateLimit    the agreed limit of those bytes; -1 if there is none, or it does not say.
  * @param clusterTimeNs present cluster time in nanoseconds since the epoch if it leads; 0 if it does not say.
  */
 public record MemberStatus(
@@ -54,7 +54,7 @@ public record MemberStatus(
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
-    /** {@link #identity()} of a member that sends none. */
+    /** The status of a member that sends no {@link #identity()}. */
     public MemberStatus(
         final int nodeId,
         final int leaderId,
@@ -76,7 +76,7 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, 0);
     }
 
-    /** Of a member that sends neither the size of its state nor the time. */
+    /** The status of a member that sends neither the size of its state nor the time. */
     public MemberStatus(
         final int nodeId,
         final int leaderId,
@@ -112,7 +112,7 @@ public record MemberStatus(
             reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs());
     }
 
-    /** The role as a constant of the API. */
+    /** What the member is doing now: leading, following, recovering, and so on. */
     public MemberState state()
     {
         return Codes.as(MemberState.class, role);
@@ -122,5 +122,13 @@ public record MemberStatus(
     public boolean isLeader()
     {
         return NodeRole.LEADER == role;
+    }
+
+    /** @deprecated Use {@link #state()}. */
+    @Deprecated(since = "0.4.0")
+    @Override
+    public NodeRole role()
+    {
+        return role;
     }
 }

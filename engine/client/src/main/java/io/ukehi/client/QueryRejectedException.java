@@ -20,13 +20,14 @@ public final class QueryRejectedException extends UkehiClientException
         this.code = code;
     }
 
-    /** Why. */
+    /** Why the query has no answer. */
     public QueryOutcome outcome()
     {
         return Codes.as(QueryOutcome.class, code);
     }
 
-    /** The outcome as the member has sent it. */
+    /** @deprecated Use {@link #outcome()}. */
+    @Deprecated(since = "0.4.0")
     public QueryCode code()
     {
         return code;

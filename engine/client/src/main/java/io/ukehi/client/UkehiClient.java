@@ -34,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * }
  * }</pre>
  * <b>One thread uses a client.</b> Several threads may take turns, with a happens-before between them, or share an
- * {@link AsyncClient}. A client works only while it is called. While commands are under way or subscriptions are open,
+ * {@link AsyncClient}. A client works only while it is called. While commands are in flight or subscriptions are open,
  * poll it several times per keep-alive interval. Otherwise it may rest: it checks its session before the next command.
  * <p>
  * <b>The cluster applies a command once.</b> It keeps a session for the client in its log, in which commands are
@@ -265,22 +265,30 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
-     * Sends a query, if it can be sent at once: the state machine answers it without an entry in the log.
+     * Sends a query, if it can be sent at once. The state machine answers it without an entry in the log.
      *
-     * @param consistency which commits the answer must include. {@link Consistency#LINEARIZABLE} and {@link
-     *                    Consistency#LEASE} ask the leader, the others the given member.
-     * @param maxLagNs    for {@link Consistency#STALE}: the answer includes everything that was committed longer ago
-     *                    than this, in nanoseconds; {@link Long#MAX_VALUE} for a state of any age.
+     * @param consistency which commits the answer must include. {@link ReadConsistency#LINEARIZABLE} and {@link
+     *                    ReadConsistency#LEASE} ask the leader, the others the given member.
      * @param memberId    the member to ask, unless it must be the leader; {@link #ANY_MEMBER} for any that can be
      *                    reached, a follower if possible.
-     * @param buffer      with the query; you may reuse it after the call.
-     * @param offset      of the query.
-     * @param length      in bytes, 0 or more.
+     * @param buffer      holds the query; you may reuse it after the call.
+     * @param offset      where the query begins.
+     * @param length      the query's length in bytes, 0 or more.
      * @return a correlation id, greater than 0, for the query listener; queries and commands are counted apart. If the
      * query was not sent: {@link #NOT_CONNECTED}, {@link #NO_LEADER}, {@link #BACK_PRESSURED},
      * {@link #MESSAGE_TOO_LARGE}, {@link #TWO_CLUSTERS} or {@link #CLOSED}.
      */
     public long offerQuery(
+        final ReadConsistency consistency,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        return sendQuery(levelOf(consistency), consistency.maxLagNs(), memberId, buffer, offset, length);
+    }
+
+    private long sendQuery(
         final Consistency consistency,
         final long maxLagNs,
         final int memberId,
@@ -293,6 +301,17 @@ public final class UkehiClient implements AutoCloseable
         final boolean isUsable = !core.isClosed() && !core.clusters.isSplit();
         return isUsable && core.listeners.keptAnswerCount() >= maxOutstanding ? BACK_PRESSURED :
             core.offerQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+    }
+
+    private static Consistency levelOf(final ReadConsistency consistency)
+    {
+        return switch (consistency.level())
+        {
+            case LINEARIZABLE -> Consistency.LINEARIZABLE;
+            case LEASE -> Consistency.LEASE;
+            case FOLLOWER -> Consistency.FOLLOWER;
+            case STALE -> Consistency.STALE;
+        };
     }
 
     /**
@@ -355,7 +374,10 @@ public final class UkehiClient implements AutoCloseable
         return AsyncCalls.copy(answer, 0, read(consistency, new UnsafeBuffer(query), 0, query.length, answer));
     }
 
-    /** As {@link #read(ReadConsistency, byte[])}, without allocation. Returns the length of the answer in bytes. */
+    /**
+     * As {@link #read(ReadConsistency, byte[])}, without allocation. It writes the answer at offset 0 of a buffer that
+     * must be expandable or long enough, and returns its length in bytes.
+     */
     public int read(
         final ReadConsistency consistency,
         final DirectBuffer buffer,
@@ -363,120 +385,62 @@ public final class UkehiClient implements AutoCloseable
         final int length,
         final MutableDirectBuffer answer)
     {
-        final Consistency level = Codes.as(Consistency.class, consistency.level());
-        return read(level, consistency.maxLagNs(), ANY_MEMBER, buffer, offset, length, answer);
+        return read(consistency, ANY_MEMBER, buffer, offset, length, answer);
     }
 
     /**
-     * Asks the leader and waits. The answer includes everything that was committed before the call. For that a majority
-     * confirms the leader, or the leader uses its lease if {@code isByLease} and the cluster allows it.
+     * As {@link #read(ReadConsistency, DirectBuffer, int, int, MutableDirectBuffer)}, from a chosen member. No commands
+     * of {@link #offer} may be outstanding.
      *
-     * @param isByLease whether a lease may replace the confirmation: see {@link Consistency#LEASE}.
-     * @param buffer    holds the query.
-     * @param offset    of the query.
-     * @param length    in bytes.
-     * @param reply     gets the answer at 0; expandable, or long enough for it.
-     * @return length of the answer in bytes.
-     * @throws QueryRejectedException if the members refused the query until the timeout. It has changed nothing.
-     * @throws ClientTimeoutException if no member answered within the message timeout.
-     * @throws UkehiClientException   if the client is closed, or the answer is too long for its buffer.
+     * @param memberId the member to ask, unless the consistency needs the leader; {@link #ANY_MEMBER} for one after
+     *                 another.
      */
-    public int readLinearizable(
-        final boolean isByLease,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final MutableDirectBuffer reply)
-    {
-        final Consistency consistency = isByLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
-        return read(consistency, 0, ANY_MEMBER, buffer, offset, length, reply);
-    }
-
-    /**
-     * Asks any member, with the same guarantee as {@link #readLinearizable}. The member asks the leader for its commit
-     * index, and waits until it has applied the log up to there.
-     *
-     * @param memberId whom to ask; {@link #ANY_MEMBER} for one after another.
-     */
-    public int readFollower(
-        final int memberId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final MutableDirectBuffer reply)
-    {
-        return read(Consistency.FOLLOWER, 0, memberId, buffer, offset, length, reply);
-    }
-
-    /**
-     * Asks any member. The answer includes at least everything that was committed longer ago than {@code maxLagNs}. A
-     * member answers at once if it knows that its state is new enough. Otherwise it asks the leader, and refuses if it
-     * gets no answer.
-     *
-     * @param maxLagNs in nanoseconds; {@link Long#MAX_VALUE} for a state of any age, which needs no leader.
-     * @param memberId whom to ask; {@link #ANY_MEMBER} for one after another.
-     */
-    public int readStale(
-        final long maxLagNs,
-        final int memberId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final MutableDirectBuffer reply)
-    {
-        return read(Consistency.STALE, maxLagNs, memberId, buffer, offset, length, reply);
-    }
-
-    /** Any of the reads above, by its consistency. No commands of {@link #offer} may be outstanding. */
     public int read(
-        final Consistency consistency,
-        final long maxLagNs,
+        final ReadConsistency consistency,
         final int memberId,
         final DirectBuffer buffer,
         final int offset,
         final int length,
-        final MutableDirectBuffer reply)
+        final MutableDirectBuffer answer)
     {
-        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, null);
+        return read(consistency, memberId, buffer, offset, length, answer, null);
     }
 
     /**
-     * As {@link #read(Consistency, long, int, DirectBuffer, int, int, MutableDirectBuffer)}, but commands may be
+     * As {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer)}, but commands may be
      * outstanding.
      *
-     * @param others called for commands that end meanwhile.
+     * @param others is called for commands that end meanwhile.
      */
     public int read(
-        final Consistency consistency,
-        final long maxLagNs,
+        final ReadConsistency consistency,
         final int memberId,
         final DirectBuffer buffer,
         final int offset,
         final int length,
-        final MutableDirectBuffer reply,
+        final MutableDirectBuffer answer,
         final ReplyListener others)
     {
-        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, messageTimeoutNs);
+        return calls.read(levelOf(consistency), consistency.maxLagNs(), memberId, buffer, offset, length, answer,
+            others, messageTimeoutNs);
     }
 
     /**
-     * As {@link #read(Consistency, long, int, DirectBuffer, int, int, MutableDirectBuffer, ReplyListener)}, with its
-     * own timeout.
-     *
-     * @param timeoutNs how long to wait for an answer, in nanoseconds.
+     * As {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer, ReplyListener)}, with a
+     * timeout of its own instead of the message timeout.
      */
     public int read(
-        final Consistency consistency,
-        final long maxLagNs,
+        final ReadConsistency consistency,
         final int memberId,
         final DirectBuffer buffer,
         final int offset,
         final int length,
-        final MutableDirectBuffer reply,
+        final MutableDirectBuffer answer,
         final ReplyListener others,
-        final long timeoutNs)
+        final Duration timeout)
     {
-        return calls.read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, timeoutNs);
+        return calls.read(levelOf(consistency), consistency.maxLagNs(), memberId, buffer, offset, length, answer,
+            others, nanos(timeout));
     }
 
     /** After a blocking read: the last log entry in the state that answered. */
@@ -570,209 +534,137 @@ public final class UkehiClient implements AutoCloseable
     /**
      * Gets the status of one member. This needs no leader.
      *
-     * @param memberId  one of the endpoints.
-     * @param timeoutNs how long to wait, in nanoseconds.
+     * @param memberId one of the endpoints.
+     * @param timeout  how long to wait.
      * @return the member's status.
      * @throws IllegalArgumentException if there is no such member.
      * @throws ClientTimeoutException   if it does not answer in time.
      */
-    public MemberStatus status(final int memberId, final long timeoutNs)
-    {
-        return operator.status(memberId, timeoutNs);
-    }
-
-    /** As {@link #status(int, long)}. */
     public MemberStatus status(final int memberId, final Duration timeout)
     {
-        return status(memberId, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.status(memberId, nanos(timeout));
     }
 
     /**
      * Gets the status of all members at the same time.
      *
-     * @param timeoutNs how long to wait for all of them together, in nanoseconds.
+     * @param timeout how long to wait for all of them together.
      * @return the status of the members that answered in time.
      */
-    public ClusterStatus clusterStatus(final long timeoutNs)
-    {
-        return operator.clusterStatus(timeoutNs);
-    }
-
-    /** As {@link #clusterStatus(long)}. */
     public ClusterStatus clusterStatus(final Duration timeout)
     {
-        return clusterStatus(TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.clusterStatus(nanos(timeout));
     }
 
     /**
      * Asks the leader to hand leadership to another member, and waits until that one leads.
      *
-     * @param targetId  a voter.
-     * @param timeoutNs how long to wait, in nanoseconds.
-     * @return the last answer: {@link AdminCode#STARTED} only if the target leads now.
+     * @param targetId a voter.
+     * @param timeout  how long to wait.
+     * @return the last answer: {@link AdminOutcome#STARTED} only if the target leads now.
      * @throws ClientTimeoutException if no member answered, or the target does not lead in time. The transfer was given
      *                                up.
      */
-    public AdminCode transferLeadership(final int targetId, final long timeoutNs)
-    {
-        return operator.transferLeadership(targetId, timeoutNs);
-    }
-
-    /** As {@link #transferLeadership(int, long)}. */
     public AdminOutcome transferLeadership(final int targetId, final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, transferLeadership(targetId, TimeUnit.NANOSECONDS.convert(timeout)));
+        return Codes.as(AdminOutcome.class, operator.transferLeadership(targetId, nanos(timeout)));
     }
 
     /**
      * Asks the leader to give up leadership, and waits for a leader in a higher term.
      *
-     * @param timeoutNs how long to wait, in nanoseconds.
+     * @param timeout how long to wait.
      * @return the answer.
      * @throws ClientTimeoutException if no member answered, or there is no leader in time.
      */
-    public AdminCode stepDown(final long timeoutNs)
-    {
-        return operator.stepDown(timeoutNs);
-    }
-
-    /** As {@link #stepDown(long)}. */
     public AdminOutcome stepDown(final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, stepDown(TimeUnit.NANOSECONDS.convert(timeout)));
+        return Codes.as(AdminOutcome.class, operator.stepDown(nanos(timeout)));
     }
 
     /**
      * Asks a member to take a snapshot soon.
      *
-     * @param memberId  whom to ask.
-     * @param timeoutNs how long to wait for its answer, in nanoseconds.
-     * @return {@link AdminCode#STARTED} if it will.
+     * @param memberId whom to ask.
+     * @param timeout  how long to wait for its answer.
+     * @return {@link AdminOutcome#STARTED} if it will.
      * @throws ClientTimeoutException if it does not answer.
      */
-    public AdminCode takeSnapshot(final int memberId, final long timeoutNs)
-    {
-        return operator.takeSnapshot(memberId, timeoutNs);
-    }
-
-    /** As {@link #takeSnapshot(int, long)}. */
     public AdminOutcome takeSnapshot(final int memberId, final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, takeSnapshot(memberId, TimeUnit.NANOSECONDS.convert(timeout)));
+        return Codes.as(AdminOutcome.class, operator.takeSnapshot(memberId, nanos(timeout)));
     }
 
     /**
      * Makes a node a voter, or changes a voter's address, and waits until that is committed. A new node runs with
-     * {@code ukehi.joining}, and first catches up as a learner. You may repeat the request while the change is under
-     * way or complete.
+     * {@code ukehi.joining}, and first catches up as a learner. You may repeat the request while the change is in
+     * progress or complete.
      *
-     * @param member    {@code ID=HOST:PEERPORT:CLIENTPORT}.
-     * @param timeoutNs how long to wait, in nanoseconds.
-     * @return {@link AdminCode#DONE}, or the reason for a refusal: IN_PROGRESS (another change is), WOULD_LOSE_QUORUM,
-     *         NOT_CAUGHT_UP, INVALID.
-     * @throws ClientTimeoutException if no answer came in time. The change may be under way.
+     * @param member  {@code ID=HOST:PEERPORT:CLIENTPORT}.
+     * @param timeout how long to wait.
+     * @return {@link AdminOutcome#DONE}, or the reason for a refusal: IN_PROGRESS (another change runs),
+     *         WOULD_LOSE_QUORUM, NOT_CAUGHT_UP, INVALID.
+     * @throws ClientTimeoutException if no answer came in time. The change may be in progress.
      */
-    public AdminAnswer addMember(final String member, final long timeoutNs)
-    {
-        return operator.askLeader(AdminOperation.ADD_MEMBER, 0, member, timeoutNs);
-    }
-
-    /** As {@link #addMember(String, long)}. */
     public AdminAnswer addMember(final String member, final Duration timeout)
     {
-        return addMember(member, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.askLeader(AdminOperation.ADD_MEMBER, 0, member, nanos(timeout));
     }
 
     /** Makes a node a learner, which gets the log but does not vote. It may be a voter now. */
-    public AdminAnswer addLearner(final String member, final long timeoutNs)
-    {
-        return operator.askLeader(AdminOperation.ADD_LEARNER, 0, member, timeoutNs);
-    }
-
-    /** As {@link #addLearner(String, long)}. */
     public AdminAnswer addLearner(final String member, final Duration timeout)
     {
-        return addLearner(member, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.askLeader(AdminOperation.ADD_LEARNER, 0, member, nanos(timeout));
     }
 
     /** Makes a learner a voter when it has caught up. */
-    public AdminAnswer promote(final int memberId, final long timeoutNs)
-    {
-        return operator.askLeader(AdminOperation.PROMOTE_MEMBER, memberId, "", timeoutNs);
-    }
-
-    /** As {@link #promote(int, long)}. */
     public AdminAnswer promote(final int memberId, final Duration timeout)
     {
-        return promote(memberId, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.askLeader(AdminOperation.PROMOTE_MEMBER, memberId, "", nanos(timeout));
     }
 
     /**
-     * Removes a member, which may be the leader. Returns {@link AdminCode#NO_SUCH_MEMBER} if there is none with this
+     * Removes a member, which may be the leader. Returns {@link AdminOutcome#NO_SUCH_MEMBER} if there is none with this
      * id.
      */
-    public AdminAnswer removeMember(final int memberId, final long timeoutNs)
-    {
-        return operator.askLeader(AdminOperation.REMOVE_MEMBER, memberId, "", timeoutNs);
-    }
-
-    /** As {@link #removeMember(int, long)}. */
     public AdminAnswer removeMember(final int memberId, final Duration timeout)
     {
-        return removeMember(memberId, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.askLeader(AdminOperation.REMOVE_MEMBER, memberId, "", nanos(timeout));
     }
 
     /** Replaces a member by a node, in one change, when the node has caught up. */
-    public AdminAnswer replaceMember(final int memberId, final String member, final long timeoutNs)
-    {
-        return operator.askLeader(AdminOperation.REPLACE_MEMBER, memberId, member, timeoutNs);
-    }
-
-    /** As {@link #replaceMember(int, String, long)}. */
     public AdminAnswer replaceMember(final int memberId, final String member, final Duration timeout)
     {
-        return replaceMember(memberId, member, TimeUnit.NANOSECONDS.convert(timeout));
+        return operator.askLeader(AdminOperation.REPLACE_MEMBER, memberId, member, nanos(timeout));
     }
 
     /**
      * The members, as the leader reports them.
      *
-     * @param timeoutNs how long to wait, in nanoseconds.
+     * @param timeout how long to wait.
      * @throws ClientTimeoutException if no leader answers.
      */
-    public List<ClusterMember> members(final long timeoutNs)
-    {
-        return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", timeoutNs).text());
-    }
-
-    /** As {@link #members(long)}. */
     public List<ClusterMember> members(final Duration timeout)
     {
-        return members(TimeUnit.NANOSECONDS.convert(timeout));
+        return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", nanos(timeout)).text());
     }
 
     /**
      * Number of groups in each member of the cluster. Waits until any member has answered; that needs no leader.
      *
-     * @return 1 or more; 0 if the members that have answered run a version that does not say.
+     * @return 1 or more; 0 if the members that have answered run 0.2.0 or before, which do not report it.
      * @throws ClientTimeoutException if no member has answered in time.
      */
-    public int groupCount(final long timeoutNs)
+    public int groupCount(final Duration timeout)
     {
-        calls.awaitMembers(() -> core.groupCount >= 0, timeoutNs);
+        calls.awaitMembers(() -> core.groupCount >= 0, nanos(timeout));
         return core.groupCount;
     }
 
-    /** As {@link #groupCount(long)}. */
-    public int groupCount(final Duration timeout)
-    {
-        return groupCount(TimeUnit.NANOSECONDS.convert(timeout));
-    }
-
     /**
-     * For a program that polls in a loop: the way in which the calls that wait do so. Without work, the thread sleeps
-     * until the client's own media driver has received something, for 5 ms at most. With another driver, or a strategy
-     * in the settings, it is that of {@link ClientContext#idleStrategy()}.
+     * The idle strategy of the calls that wait, which a program that polls in a loop should use too. Without work, the
+     * thread sleeps until the client's own media driver has received something, for 5 ms at most. With another driver,
+     * or a strategy in the settings, it is that of {@link ClientContext#idleStrategy()}.
      */
     public IdleStrategy idleStrategy()
     {
@@ -814,7 +706,7 @@ public final class UkehiClient implements AutoCloseable
 
     /**
      * The cluster ends the session when it has not heard the client for so many nanoseconds. It is 10 s, the default,
-     * before the first session, and if the leader runs a version that does not say.
+     * before the first session, and if the leader runs 0.2.0 or before, which do not report it.
      */
     public long sessionTimeoutNs()
     {
@@ -848,5 +740,196 @@ public final class UkehiClient implements AutoCloseable
     public void close()
     {
         core.close();
+    }
+
+    /** A duration beyond 292 years becomes the longest one that fits. */
+    private static long nanos(final Duration timeout)
+    {
+        return TimeUnit.NANOSECONDS.convert(timeout);
+    }
+
+    /** @deprecated Use {@link #status(int, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public MemberStatus status(final int memberId, final long timeoutNs)
+    {
+        return status(memberId, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #clusterStatus(Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public ClusterStatus clusterStatus(final long timeoutNs)
+    {
+        return clusterStatus(Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #transferLeadership(int, Duration)}, which returns an {@link AdminOutcome}. */
+    @Deprecated(since = "0.4.0")
+    public AdminCode transferLeadership(final int targetId, final long timeoutNs)
+    {
+        return operator.transferLeadership(targetId, timeoutNs);
+    }
+
+    /** @deprecated Use {@link #stepDown(Duration)}, which returns an {@link AdminOutcome}. */
+    @Deprecated(since = "0.4.0")
+    public AdminCode stepDown(final long timeoutNs)
+    {
+        return operator.stepDown(timeoutNs);
+    }
+
+    /** @deprecated Use {@link #takeSnapshot(int, Duration)}, which returns an {@link AdminOutcome}. */
+    @Deprecated(since = "0.4.0")
+    public AdminCode takeSnapshot(final int memberId, final long timeoutNs)
+    {
+        return operator.takeSnapshot(memberId, timeoutNs);
+    }
+
+    /** @deprecated Use {@link #addMember(String, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public AdminAnswer addMember(final String member, final long timeoutNs)
+    {
+        return addMember(member, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #addLearner(String, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public AdminAnswer addLearner(final String member, final long timeoutNs)
+    {
+        return addLearner(member, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #promote(int, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public AdminAnswer promote(final int memberId, final long timeoutNs)
+    {
+        return promote(memberId, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #removeMember(int, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public AdminAnswer removeMember(final int memberId, final long timeoutNs)
+    {
+        return removeMember(memberId, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #replaceMember(int, String, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public AdminAnswer replaceMember(final int memberId, final String member, final long timeoutNs)
+    {
+        return replaceMember(memberId, member, Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #members(Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public List<ClusterMember> members(final long timeoutNs)
+    {
+        return members(Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #groupCount(Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public int groupCount(final long timeoutNs)
+    {
+        return groupCount(Duration.ofNanos(timeoutNs));
+    }
+
+    /** @deprecated Use {@link #offerQuery(ReadConsistency, int, DirectBuffer, int, int)}. */
+    @Deprecated(since = "0.4.0")
+    public long offerQuery(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        return sendQuery(consistency, maxLagNs, memberId, buffer, offset, length);
+    }
+
+    /** @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer)}. */
+    @Deprecated(since = "0.4.0")
+    public int readLinearizable(
+        final boolean isByLease,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        final Consistency consistency = isByLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
+        return read(consistency, 0, ANY_MEMBER, buffer, offset, length, reply);
+    }
+
+    /** @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer)}. */
+    @Deprecated(since = "0.4.0")
+    public int readFollower(
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(Consistency.FOLLOWER, 0, memberId, buffer, offset, length, reply);
+    }
+
+    /** @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer)}. */
+    @Deprecated(since = "0.4.0")
+    public int readStale(
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(Consistency.STALE, maxLagNs, memberId, buffer, offset, length, reply);
+    }
+
+    /** @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer)}. */
+    @Deprecated(since = "0.4.0")
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply)
+    {
+        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, null);
+    }
+
+    /**
+     * @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer, ReplyListener)}.
+     */
+    @Deprecated(since = "0.4.0")
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener others)
+    {
+        return read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, messageTimeoutNs);
+    }
+
+    /**
+     * @deprecated Use {@link #read(ReadConsistency, int, DirectBuffer, int, int, MutableDirectBuffer, ReplyListener,
+     * Duration)}.
+     */
+    @Deprecated(since = "0.4.0")
+    public int read(
+        final Consistency consistency,
+        final long maxLagNs,
+        final int memberId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final MutableDirectBuffer reply,
+        final ReplyListener others,
+        final long timeoutNs)
+    {
+        return calls.read(consistency, maxLagNs, memberId, buffer, offset, length, reply, others, timeoutNs);
     }
 }

@@ -132,13 +132,13 @@ public final class LogSubscriber implements AutoCloseable
     /**
      * Polls until something was delivered, or the time has passed. The thread sleeps meanwhile.
      *
-     * @param timeoutNs longest wait in nanoseconds.
+     * @param timeout the longest wait.
      * @return whether something was delivered.
      */
-    public boolean poll(final LogListener to, final long timeoutNs)
+    public boolean poll(final LogListener to, final Duration timeout)
     {
         final IdleStrategy idleStrategy = link.transport.port.idleStrategy();
-        final long deadlineNs = clock.nanoTime() + timeoutNs;
+        final long deadlineNs = clock.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         final long before = receiver.deliveredCount();
         try
         {
@@ -155,10 +155,11 @@ public final class LogSubscriber implements AutoCloseable
         return before != receiver.deliveredCount();
     }
 
-    /** As {@link #poll(LogListener, long)}. */
-    public boolean poll(final LogListener to, final Duration timeout)
+    /** @deprecated Use {@link #poll(LogListener, Duration)}. */
+    @Deprecated(since = "0.4.0")
+    public boolean poll(final LogListener to, final long timeoutNs)
     {
-        return poll(to, TimeUnit.NANOSECONDS.convert(timeout));
+        return poll(to, Duration.ofNanos(timeoutNs));
     }
 
     /**

@@ -8,9 +8,10 @@ import java.nio.charset.StandardCharsets;
 /**
  * How a query of the embedding program ended; see {@link UkehiNode#query}.
  *
- * @param code  how it ended. A query never changes the state.
+ * @param code  the outcome as the protocol has it; see {@link #outcome()}.
  * @param index last log entry in the state that answered; 0 if none did.
- * @param reply of the state machine, the receiver's own; empty unless answered, or the text of {@link #failure()}.
+ * @param reply a copy of the state machine's answer. Without an answer it is empty, or has the text of {@link
+ *              #failure()}.
  */
 public record QueryResult(QueryCode code, long index, byte[] reply)
 {
@@ -20,7 +21,7 @@ public record QueryResult(QueryCode code, long index, byte[] reply)
         return QueryCode.ANSWERED == code;
     }
 
-    /** The code as a constant of the API. */
+    /** How the query ended. A query never changes the state. */
     public QueryOutcome outcome()
     {
         return Codes.as(QueryOutcome.class, code);
@@ -30,5 +31,13 @@ public record QueryResult(QueryCode code, long index, byte[] reply)
     public String failure()
     {
         return QueryCode.FAILED == code ? new String(reply, StandardCharsets.UTF_8) : "";
+    }
+
+    /** @deprecated Use {@link #outcome()}. */
+    @Deprecated(since = "0.4.0")
+    @Override
+    public QueryCode code()
+    {
+        return code;
     }
 }

@@ -3,10 +3,11 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.MemberState;
+import io.ukehi.raft.QueryOutcome;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
 import java.util.List;
@@ -128,7 +129,7 @@ public final class UkehiNode implements AutoCloseable
             }
             if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout))
             {
-                throw new TimeoutException("member " + context.memberId() + " is " + role() + " and knows no leader " +
+                throw new TimeoutException("member " + context.memberId() + " is " + state() + " and knows no leader " +
                     "after " + timeout.toMillis() + " ms. A majority of these must run: " + context.members() +
                     (context.useAgentInvoker() ? ", and another thread must call invoke()" : ""));
             }
@@ -146,35 +147,35 @@ public final class UkehiNode implements AutoCloseable
         return query(ReadConsistency.FOLLOWER, query);
     }
 
-    /** As {@link #query(Consistency, long, DirectBuffer, int, int)}. */
+    /** As {@link #query(ReadConsistency, DirectBuffer, int, int)}. */
     public CompletableFuture<QueryResult> query(final ReadConsistency consistency, final byte[] query)
     {
-        return query(Codes.as(Consistency.class, consistency.level()), consistency.maxLagNs(),
-            new UnsafeBuffer(query), 0, query.length);
+        return query(consistency, new UnsafeBuffer(query), 0, query.length);
     }
 
     /**
-     * Asks the state machine ({@link io.ukehi.statemachine.StateMachine#onQuery}), without an entry in the log.
-     * <ul>
-     *   <li>{@link Consistency#LINEARIZABLE}: asks the leader. The answer includes everything that was committed before
-     *   the call, because a majority confirms the leader. All queries of a cycle share one round of heartbeats.</li>
-     *   <li>{@link Consistency#LEASE}: the same without the round, while {@link NodeContext#readLease()} holds.</li>
-     *   <li>{@link Consistency#FOLLOWER}: the same guarantee on any member, which asks the leader.</li>
-     *   <li>{@link Consistency#STALE}: the answer includes everything that was committed longer ago than {@code
-     *   maxLagNs}.</li>
-     * </ul>
-     * Callbacks of the future run on the duty-cycle thread unless they are asynchronous, and must not block.
+     * Asks this member's state machine ({@link io.ukehi.statemachine.StateMachine#onQuery}), without an entry in the
+     * log. Only the leader answers with {@link ReadConsistency#LINEARIZABLE} or {@link ReadConsistency#LEASE}; all its
+     * queries of one cycle share one round of heartbeats. Callbacks of the future run on the duty-cycle thread unless
+     * they are asynchronous, and must not block.
      *
      * @param consistency which commits the answer must include.
-     * @param maxLagNs    for {@link Consistency#STALE}: greatest age of the state in nanoseconds; {@link
-     *                    Long#MAX_VALUE} for any age.
-     * @param buffer      with the query, which is copied.
-     * @param offset      of the question in bytes.
-     * @param length      of the question in bytes.
+     * @param buffer      holds the query, which is copied.
+     * @param offset      where the query begins.
+     * @param length      the query's length in bytes.
      * @return the answer, or the reason why there is none; never completed with an exception. A query that the member
-     * cannot answer, as when it is cut off, ends with {@link QueryCode#REJECTED_NO_LEADER} once it knows no leader, or
-     * with {@link QueryCode#REJECTED_TOO_STALE} after 5 to 10 seconds.
+     * cannot answer, as when it is cut off, ends with {@link QueryOutcome#NO_LEADER} once it knows no leader, or with
+     * {@link QueryOutcome#TOO_STALE} after 5 to 10 seconds.
      */
+    public CompletableFuture<QueryResult> query(
+        final ReadConsistency consistency, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final Consistency level = Codes.as(Consistency.class, consistency.level());
+        return handedOver(parts.requests.query(level, consistency.maxLagNs(), buffer, offset, length));
+    }
+
+    /** @deprecated Use {@link #query(ReadConsistency, DirectBuffer, int, int)}. */
+    @Deprecated(since = "0.4.0")
     public CompletableFuture<QueryResult> query(
         final Consistency consistency,
         final long maxLagNs,
@@ -188,13 +189,13 @@ public final class UkehiNode implements AutoCloseable
     /**
      * Makes a node a voter, or changes a voter's address. A new voter first catches up as a learner, so a node that
      * never answers does no harm. Only a leader changes the members. You may repeat the request while the change is
-     * under way or complete.
+     * in progress or complete.
      * <p>
      * The future of this and the other changes completes when the change is committed. Its callbacks run on the
      * duty-cycle thread unless they are asynchronous, and must not block.
      *
      * @param member {@code ID=HOST:PEERPORT:CLIENTPORT}; the node waits with {@link NodeContext#joining(boolean)}.
-     * @return {@link io.ukehi.codecs.client.AdminCode#DONE}, or the reason for a refusal; never completed with an
+     * @return {@link AdminOutcome#DONE}, or the reason for a refusal; never completed with an
      *         exception.
      */
     public CompletableFuture<AdminResult> addMember(final String member)
@@ -244,7 +245,7 @@ public final class UkehiNode implements AutoCloseable
      * commands wait. After an election timeout the leader gives up and accepts commands again.
      *
      * @param memberId 0 for the voter whose log is closest.
-     * @return {@link io.ukehi.codecs.client.AdminCode#STARTED}, or the reason for a refusal. {@link #leaderId()} shows
+     * @return {@link AdminOutcome#STARTED}, or the reason for a refusal. {@link #leaderId()} shows
      *         when the transfer is complete.
      */
     public CompletableFuture<AdminResult> transferLeadership(final int memberId)
@@ -306,13 +307,14 @@ public final class UkehiNode implements AutoCloseable
         return context;
     }
 
-    /** The node's role; {@link NodeRole#STOPPED} after it was closed or has failed. */
+    /** @deprecated Use {@link #state()}. */
+    @Deprecated(since = "0.4.0")
     public NodeRole role()
     {
         return NodeRole.get((short)counter(NodeCounters.Kind.ROLE));
     }
 
-    /** The role as a constant of the API. */
+    /** What the member is doing now; {@link MemberState#STOPPED} after it was closed or has failed. */
     public MemberState state()
     {
         return Codes.as(MemberState.class, role());
@@ -354,7 +356,7 @@ public final class UkehiNode implements AutoCloseable
         return parts.agent.cycleCount();
     }
 
-    /** The error that stopped the node; null while it runs, and after an orderly {@link #close()}. */
+    /** The error that stopped the node; null while it runs, and after a clean {@link #close()}. */
     public Throwable failure()
     {
         return parts.agent.failure();

@@ -9,6 +9,7 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.push.Position;
 import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -44,9 +45,8 @@ public final class KvClient
     private final UnsafeBuffer valueBuffer = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer otherBuffer = new UnsafeBuffer(0, 0);
     private final KvReplyDecoder reply = new KvReplyDecoder();
-    private Consistency consistency = Consistency.LINEARIZABLE;
-    private long maxLagNs;
-    private long readTimeoutNs;
+    private ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
+    private Duration readTimeout = Duration.ZERO;
     /** Whether a call waits for its reply. The client may send its command at any time until then. */
     private boolean isWaiting;
 
@@ -68,24 +68,19 @@ public final class KvClient
         this.others = others;
     }
 
-    /**
-     * Sets the consistency of reads; {@link Consistency#LINEARIZABLE} by default.
-     *
-     * @param readConsistency one of four; see {@link UkehiClient#offerQuery}.
-     * @param lagNs           for {@link Consistency#STALE}: greatest age of the state, in nanoseconds.
-     * @return this.
-     */
-    public synchronized KvClient consistency(final Consistency readConsistency, final long lagNs)
+    /** @deprecated Use {@link #consistency(ReadConsistency)}. */
+    @Deprecated(since = "0.4.0")
+    public KvClient consistency(final Consistency readConsistency, final long lagNs)
     {
-        consistency = readConsistency;
-        maxLagNs = lagNs;
-        return this;
+        return consistency(
+            new ReadConsistency(ReadConsistency.Level.valueOf(readConsistency.name()), Math.max(0, lagNs)));
     }
 
     /** Sets the consistency of reads; {@link ReadConsistency#LINEARIZABLE} by default. Returns this. */
-    public KvClient consistency(final ReadConsistency readConsistency)
+    public synchronized KvClient consistency(final ReadConsistency readConsistency)
     {
-        return consistency(Consistency.valueOf(readConsistency.level().name()), readConsistency.maxLagNs());
+        consistency = readConsistency;
+        return this;
     }
 
     /**
@@ -95,7 +90,7 @@ public final class KvClient
      */
     public synchronized KvClient readTimeoutNs(final long timeoutNs)
     {
-        readTimeoutNs = timeoutNs;
+        readTimeout = Duration.ofNanos(timeoutNs);
         return this;
     }
 
@@ -506,10 +501,9 @@ public final class KvClient
         isWaiting = true;
         try
         {
-            onReply(0 == readTimeoutNs ?
-                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
-                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others,
-                readTimeoutNs));
+            onReply(readTimeout.isZero() ?
+                client.read(consistency, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
+                client.read(consistency, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others, readTimeout));
         }
         finally
         {
