@@ -1,7 +1,7 @@
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Arguments: a free UDP port, of which the next one is free, too. */
@@ -21,13 +21,13 @@ class CloseWhileInvoked
                 .stateMachine((header, buffer, offset, length, reply) -> {}));
             final Thread invoker = new Thread(() ->
             {
-                while (NodeRole.STOPPED != node.role())
+                while (MemberState.STOPPED != node.state())
                 {
                     node.invoke();
                 }
             });
             invoker.start();
-            while (NodeRole.LEADER != node.role())
+            while (MemberState.LEADER != node.state())
             {
                 Thread.sleep(1);
             }

@@ -3,10 +3,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.aeron.Aeron;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
+import io.ukehi.raft.ReadConsistency;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ class Crowd
             if (null != get && !isAsking[i])
             {
                 isAsking[i] = client.offerQuery(
-                    Consistency.STALE, Long.MAX_VALUE, UkehiClient.ANY_MEMBER, get, 0, get.capacity()) > 0;
+                    ReadConsistency.ANY_AGE, UkehiClient.ANY_MEMBER, get, 0, get.capacity()) > 0;
             }
         }
         LockSupport.parkNanos(5_000_000);

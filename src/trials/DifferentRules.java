@@ -1,8 +1,8 @@
-import io.ukehi.codecs.client.Consistency;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.QueryResult;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -84,7 +84,7 @@ class DifferentRules
         {
             for (final UkehiNode node : nodes)
             {
-                if (NodeRole.LEADER == node.role() &&
+                if (MemberState.LEADER == node.state() &&
                     node.submit(new UnsafeBuffer(new byte[8]), 0, 8).get().isCommitted())
                 {
                     committed++;
@@ -96,7 +96,7 @@ class DifferentRules
         final List<String> answers = new ArrayList<>();
         for (final UkehiNode node : nodes)
         {
-            final QueryResult result = node.query(Consistency.FOLLOWER, 0, new UnsafeBuffer(new byte[8]), 0, 8).get();
+            final QueryResult result = node.query(ReadConsistency.FOLLOWER, new UnsafeBuffer(new byte[8]), 0, 8).get();
             if (result.isAnswered())
             {
                 answers.add("member " + node.context().memberId() + " says " +

@@ -1,6 +1,6 @@
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Arguments: which callback exits, and a free UDP port, of which the next one is free, too. */
@@ -22,7 +22,7 @@ class ExitInCallback
             })
             .errorHandler(error -> exitIf("error-handler".equals(place))));
         Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-        while (NodeRole.LEADER != node.role())
+        while (MemberState.LEADER != node.state())
         {
             Thread.sleep(1);
         }

@@ -1,8 +1,9 @@
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ class FarClient
                     time("command", () -> store.put("greeting", "hello"));
                     for (final String kind : new String[]{"LINEARIZABLE", "LEASE", "FOLLOWER", "STALE"})
                     {
-                        store.consistency(Consistency.valueOf(kind), TimeUnit.SECONDS.toNanos(2));
+                        store.consistency(new ReadConsistency(Level.valueOf(kind), TimeUnit.SECONDS.toNanos(2)));
                         time(kind.toLowerCase(), () -> store.get("greeting"));
                     }
                 }

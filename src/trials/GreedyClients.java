@@ -6,12 +6,12 @@ import io.aeron.Aeron;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatchListener;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.tap.LogListener;
@@ -270,11 +270,11 @@ class GreedyClients
 
         private void query(final int length)
         {
-            final Consistency consistency =
-                ThreadLocalRandom.current().nextBoolean() ? Consistency.LINEARIZABLE : Consistency.STALE;
+            final ReadConsistency consistency =
+                ThreadLocalRandom.current().nextBoolean() ? ReadConsistency.LINEARIZABLE : ReadConsistency.ANY_AGE;
             for (int i = 0; i < 64; i++)
             {
-                if (client.offerQuery(consistency, Long.MAX_VALUE, UkehiClient.ANY_MEMBER, request, 0, length) < 0)
+                if (client.offerQuery(consistency, UkehiClient.ANY_MEMBER, request, 0, length) < 0)
                 {
                     return;
                 }

@@ -1,9 +1,9 @@
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.log.Durability;
 import io.ukehi.node.CommandResult;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +42,7 @@ class Interrupts
                 {
                     pool.submit(() -> invoke(node));
                 }
-                while (NodeRole.LEADER != node.role() && null == node.failure())
+                while (MemberState.LEADER != node.state() && null == node.failure())
                 {
                     Thread.sleep(1);
                 }
@@ -70,7 +70,7 @@ class Interrupts
 
     private static void invoke(final UkehiNode node)
     {
-        while (NodeRole.STOPPED != node.role() && !Thread.currentThread().isInterrupted())
+        while (MemberState.STOPPED != node.state() && !Thread.currentThread().isInterrupted())
         {
             node.invoke();
         }

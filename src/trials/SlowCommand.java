@@ -1,6 +1,6 @@
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +55,7 @@ class SlowCommand
         {
             for (final UkehiNode node : nodes)
             {
-                if (NodeRole.LEADER == node.role())
+                if (MemberState.LEADER == node.state())
                 {
                     return node;
                 }

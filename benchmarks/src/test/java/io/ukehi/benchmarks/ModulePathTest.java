@@ -46,6 +46,7 @@ class ModulePathTest
         import io.ukehi.client.ClientContext;
         import io.ukehi.client.UkehiClient;
         import io.ukehi.node.UkehiNode;
+        import java.time.Duration;
 
         public final class Main
         {
@@ -63,7 +64,7 @@ class ModulePathTest
                     try (UkehiClient client = UkehiClient.connect(
                         new ClientContext().embeddedDriver(true).endpoints("1=localhost:" + args[1])))
                     {
-                        System.out.println("members " + client.members(30_000_000_000L).size());
+                        System.out.println("members " + client.members(Duration.ofSeconds(30)).size());
                     }
                 }
             }

@@ -23,6 +23,7 @@ import io.ukehi.internal.transport.ClientRequest;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.internal.transport.KeepingHandler;
 import io.ukehi.statemachine.ClientIdentity;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -253,11 +254,11 @@ class ClientWithFrontendTest implements IdleStrategy
     @Test
     void shouldAskAMemberHowItIs()
     {
-        final MemberStatus status = client.status(3, SECONDS.toNanos(5));
+        final MemberStatus status = client.status(3, Duration.ofSeconds(5));
         assertEquals(3, status.nodeId());
         assertEquals(2, status.leaderId());
         assertEquals(11, status.commitIndex());
-        assertEquals(3, client.clusterStatus(SECONDS.toNanos(5)).members().size());
+        assertEquals(3, client.clusterStatus(Duration.ofSeconds(5)).members().size());
     }
 
     @Override

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.CommandOutcome;
 import io.ukehi.node.ConfigurationException;
@@ -12,6 +11,7 @@ import io.ukehi.node.DriverMode;
 import io.ukehi.node.LaunchException;
 import io.ukehi.node.RefusedCommandException;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -84,7 +84,7 @@ class EmbeddingExampleTest
                 .segmentLength(2 * 1024 * 1024)
                 .dataDirectoryName(directory.toString())))
         {
-            while (NodeRole.LEADER != node.role())
+            while (MemberState.LEADER != node.state())
             {
                 Thread.onSpinWait();
             }

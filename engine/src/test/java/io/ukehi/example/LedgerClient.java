@@ -5,6 +5,7 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.raft.ReadConsistency;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -49,7 +50,7 @@ public final class LedgerClient implements AutoCloseable
     long balance(final long account)
     {
         command.putLong(0, account, Ledger.ORDER);
-        client.readLinearizable(false, command, 0, Ledger.QUERY_LENGTH, reply);
+        client.read(ReadConsistency.LINEARIZABLE, command, 0, Ledger.QUERY_LENGTH, reply);
         return reply.getLong(0, Ledger.ORDER);
     }
 

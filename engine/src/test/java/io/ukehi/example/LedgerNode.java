@@ -1,8 +1,8 @@
 package io.ukehi.example;
 
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 
 /** A member of the ledger's cluster: member id, and the members where they are not those below. */
 public final class LedgerNode
@@ -25,10 +25,10 @@ public final class LedgerNode
             .errorHandler(error -> System.err.println(name + ": " + error));
         try (UkehiNode node = UkehiNode.launch(context))
         {
-            NodeRole told = null;
-            while (NodeRole.STOPPED != node.role())
+            MemberState told = null;
+            while (MemberState.STOPPED != node.state())
             {
-                final NodeRole role = node.role();
+                final MemberState role = node.state();
                 if (role != told)
                 {
                     System.out.println(name + ": " + role);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
@@ -15,6 +14,7 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.LeaderLease;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,12 +165,12 @@ class LockFailoverTest
                 .dataDirectoryName(directory.resolve("node-" + id).toString())
                 .stateMachine(new KvStateMachine())));
         }
-        await(() -> nodes.stream().anyMatch(node -> NodeRole.LEADER == node.role()));
+        await(() -> nodes.stream().anyMatch(node -> MemberState.LEADER == node.state()));
     }
 
     private UkehiNode leader()
     {
-        return nodes.stream().filter(node -> NodeRole.LEADER == node.role()).findFirst().orElseThrow();
+        return nodes.stream().filter(node -> MemberState.LEADER == node.state()).findFirst().orElseThrow();
     }
 
     private UkehiClient connect()

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
@@ -21,6 +20,7 @@ import io.ukehi.partition.ConsistentHashRing;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.RingMove;
 import io.ukehi.partition.RingNode;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,7 +153,7 @@ class PartitioningExampleTest
             .segmentLength(2 * 1024 * 1024)
             .dataDirectoryName(directory.resolve(name).toString())
             .stateMachine(new KvStateMachine()));
-        while (NodeRole.LEADER != node.role())
+        while (MemberState.LEADER != node.state())
         {
             Thread.onSpinWait();
         }

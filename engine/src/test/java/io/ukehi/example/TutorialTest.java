@@ -9,9 +9,9 @@ import io.ukehi.client.UkehiClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +26,7 @@ class TutorialTest
     private static final Path BASE = Path.of(System.getProperty("basedir", "."));
     private static final Path PAGE = BASE.resolve("../src/site/markdown/tutorial.md");
     private static final int TRANSFERS = 100_000;
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern PROGRESS = Pattern.compile("(\\d+) transfers have ended, member (\\d) leads");
     private static final Pattern COUNTS =
         Pattern.compile("(\\d+) done, (\\d+) refused, (\\d+) unknown, (\\d+) sent again");
@@ -103,7 +103,7 @@ class TutorialTest
             new ClientContext().embeddedDriver(true).endpoints(cluster.endpoints())))
         {
             final int follower = 6 - cluster.killed() - client.leaderId();
-            await(() -> client.status(follower, TIMEOUT_NS).firstIndex() > 1);
+            await(() -> client.status(follower, TIMEOUT).firstIndex() > 1);
             cluster.start(cluster.killed());
             await(() -> isEqualOn(client, TutorialCluster.SIZE));
             cluster.kill(follower);
@@ -119,7 +119,7 @@ class TutorialTest
 
     private static void await(final Condition condition) throws Exception
     {
-        final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
+        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.isMet())
         {
             assertTrue(System.nanoTime() - deadlineNs < 0, "it did not happen within a minute");
@@ -129,7 +129,7 @@ class TutorialTest
 
     private static boolean isEqualOn(final UkehiClient client, final int size)
     {
-        final List<MemberStatus> members = client.clusterStatus(TimeUnit.SECONDS.toNanos(1)).members();
+        final List<MemberStatus> members = client.clusterStatus(Duration.ofSeconds(1)).members();
         return size == members.size() &&
             1 == members.stream().map(MemberStatus::appliedIndex).distinct().count() &&
             1 == members.stream().map(MemberStatus::stateDigest).distinct().count() &&

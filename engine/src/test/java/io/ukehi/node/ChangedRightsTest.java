@@ -8,10 +8,10 @@ import io.ukehi.client.AsyncClient;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.security.Pki;
 import io.ukehi.kv.KvClient;
 import io.ukehi.push.PushSubscription;
+import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.tap.LogSubscriber;
 import java.io.IOException;
@@ -157,7 +157,7 @@ class ChangedRightsTest
 
         for (int i = 0; i < 3; i++)
         {
-            assertEquals(AdminCode.INVALID, client.takeSnapshot(1, Duration.ofSeconds(10).toNanos()));
+            assertEquals(AdminOutcome.INVALID, client.takeSnapshot(1, Duration.ofSeconds(10)));
         }
         await(() -> failureOf(() -> new KvClient(client).put("key", "1")).isEmpty());
         assertEquals(1, cluster.errors().stream()

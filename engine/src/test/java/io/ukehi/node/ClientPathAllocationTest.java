@@ -9,11 +9,11 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.log.Durability;
 import io.ukehi.push.PushListener;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -21,11 +21,11 @@ import io.ukehi.statemachine.StateMachine;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.io.TempDir;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,7 +112,7 @@ class ClientPathAllocationTest
         failed += QueryCode.ANSWERED == code ? 0 : 1;
     }
 
-    private void run(final UkehiClient client, final Consistency consistency, final int count)
+    private void run(final UkehiClient client, final ReadConsistency consistency, final int count)
     {
         ended = 0;
         received = 0;
@@ -129,10 +129,10 @@ class ClientPathAllocationTest
         }
     }
 
-    private long offer(final UkehiClient client, final Consistency consistency)
+    private long offer(final UkehiClient client, final ReadConsistency consistency)
     {
         return null == consistency ? client.offer(buffer, 0, LENGTH) :
-            client.offerQuery(consistency, 0, UkehiClient.ANY_MEMBER, buffer, 0, LENGTH);
+            client.offerQuery(consistency, UkehiClient.ANY_MEMBER, buffer, 0, LENGTH);
     }
 
     @ParameterizedTest(name = "{0} members, by IPC: {1}")
@@ -165,15 +165,15 @@ class ClientPathAllocationTest
                 isPushing = true;
                 shouldAllocateNothing("messages", client, null, nodeThread);
                 isPushing = false;
-                shouldAllocateNothing("read-index reads", client, Consistency.LINEARIZABLE, nodeThread);
-                shouldAllocateNothing("lease reads", client, Consistency.LEASE, nodeThread);
+                shouldAllocateNothing("read-index reads", client, ReadConsistency.LINEARIZABLE, nodeThread);
+                shouldAllocateNothing("lease reads", client, ReadConsistency.LEASE, nodeThread);
                 assertEquals(0, failed);
             }
         }
     }
 
     private void shouldAllocateNothing(
-        final String what, final UkehiClient client, final Consistency consistency, final long nodeThread)
+        final String what, final UkehiClient client, final ReadConsistency consistency, final long nodeThread)
     {
         run(client, consistency, WARM_UP);
         final long ownThread = Thread.currentThread().threadId();

@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.Consistency;
-import io.ukehi.codecs.client.NodeRole;
-import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.raft.MemberState;
+import io.ukehi.raft.QueryOutcome;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -149,20 +150,20 @@ class DifferentRulesTest
             .snapshotLogPercent(0));
     }
 
-    private static QueryResult ask(final UkehiNode node, final Consistency consistency)
+    private static QueryResult ask(final UkehiNode node, final Level consistency)
     {
-        return node.query(consistency, Long.MAX_VALUE, new UnsafeBuffer(new byte[8]), 0, 8).join();
+        return node.query(new ReadConsistency(consistency, Long.MAX_VALUE), new UnsafeBuffer(new byte[8]), 0, 8).join();
     }
 
-    private static void awaitCode(final QueryCode code, final UkehiNode node, final Consistency consistency)
+    private static void awaitCode(final QueryOutcome code, final UkehiNode node, final Level consistency)
     {
-        Await.await(() -> code == ask(node, consistency).code());
+        Await.await(() -> code == ask(node, consistency).outcome());
     }
 
     /** Asks the present leader. */
-    private static void awaitCode(final QueryCode code, final TestCluster cluster)
+    private static void awaitCode(final QueryOutcome code, final TestCluster cluster)
     {
-        Await.await(() -> code == ask(cluster.awaitLeader(), Consistency.LINEARIZABLE).code());
+        Await.await(() -> code == ask(cluster.awaitLeader(), Level.LINEARIZABLE).outcome());
     }
 
     private static long countOf(final TestCluster cluster)
@@ -170,8 +171,8 @@ class DifferentRulesTest
         final QueryResult[] result = new QueryResult[1];
         Await.await(() ->
         {
-            result[0] = ask(cluster.awaitLeader(), Consistency.LINEARIZABLE);
-            assertNotEquals(QueryCode.REJECTED_STATES_DIFFER, result[0].code());
+            result[0] = ask(cluster.awaitLeader(), Level.LINEARIZABLE);
+            assertNotEquals(QueryOutcome.STATES_DIFFER, result[0].outcome());
             return result[0].isAnswered();
         });
         return new UnsafeBuffer(result[0].reply()).getLong(0);
@@ -200,17 +201,17 @@ class DifferentRulesTest
         versions[3] = 3;
         try (TestCluster cluster = cluster().start())
         {
-            awaitCode(QueryCode.ANSWERED, cluster);
+            awaitCode(QueryOutcome.ANSWERED, cluster);
             count(cluster);
             for (int id = 1; id <= 3; id++)
             {
-                awaitCode(QueryCode.REJECTED_STATES_DIFFER, cluster.node(id), Consistency.FOLLOWER);
-                assertEquals(QueryCode.ANSWERED, ask(cluster.node(id), Consistency.STALE).code());
+                awaitCode(QueryOutcome.STATES_DIFFER, cluster.node(id), Level.FOLLOWER);
+                assertEquals(QueryOutcome.ANSWERED, ask(cluster.node(id), Level.STALE).outcome());
             }
-            awaitCode(QueryCode.REJECTED_STATES_DIFFER, cluster);
+            awaitCode(QueryOutcome.STATES_DIFFER, cluster);
             // What is known of the others is told again to a member that is started again.
             cluster.stop(1);
-            awaitCode(QueryCode.REJECTED_STATES_DIFFER, cluster.start(1), Consistency.FOLLOWER);
+            awaitCode(QueryOutcome.STATES_DIFFER, cluster.start(1), Level.FOLLOWER);
         }
     }
 
@@ -223,7 +224,7 @@ class DifferentRulesTest
             count(cluster);
             assertEndsByItself(cluster.node(3));
             cluster.stop(3);
-            awaitCode(QueryCode.ANSWERED, cluster);
+            awaitCode(QueryOutcome.ANSWERED, cluster);
             versions[3] = 1;
             assertEndsByItself(cluster.start(3));
         }
@@ -231,7 +232,7 @@ class DifferentRulesTest
 
     private static void assertEndsByItself(final UkehiNode node)
     {
-        Await.await(() -> NodeRole.STOPPED == node.role() && null != node.failure());
+        Await.await(() -> MemberState.STOPPED == node.state() && null != node.failure());
         assertTrue(node.failure().getMessage().contains("differs from that of a majority"), node.failure().toString());
     }
 

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
+import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -90,7 +90,7 @@ class InvokedNodeTest
     private void invoke(final UkehiNode node)
     {
         invoker = Thread.currentThread();
-        while (NodeRole.STOPPED != node.role() && !Thread.currentThread().isInterrupted())
+        while (MemberState.STOPPED != node.state() && !Thread.currentThread().isInterrupted())
         {
             if (0 == node.invoke())
             {
@@ -115,7 +115,7 @@ class InvokedNodeTest
             }
             node.close();
             invoking.get(20, TimeUnit.SECONDS);
-            assertEquals(NodeRole.STOPPED, node.role());
+            assertEquals(MemberState.STOPPED, node.state());
             assertNull(node.failure());
             assertSame(invoker, stopper);
             commands.forEach(future -> assertTrue(future.isDone()));

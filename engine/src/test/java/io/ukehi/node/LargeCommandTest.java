@@ -14,6 +14,7 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -127,10 +128,10 @@ class LargeCommandTest
             try (UkehiClient client = UkehiClient.open(context(cluster, leader, false)))
             {
                 // Sessions that have been closed may be entries that one has applied and another has not yet.
-                ClusterStatus status = client.clusterStatus(TimeUnit.SECONDS.toNanos(10));
+                ClusterStatus status = client.clusterStatus(Duration.ofSeconds(10));
                 while (1 != status.members().stream().map(MemberStatus::appliedIndex).distinct().count())
                 {
-                    status = client.clusterStatus(TimeUnit.SECONDS.toNanos(10));
+                    status = client.clusterStatus(Duration.ofSeconds(10));
                 }
                 assertEquals(3, status.members().size());
                 assertEquals(1, status.members().stream().map(MemberStatus::stateDigest).distinct().count());

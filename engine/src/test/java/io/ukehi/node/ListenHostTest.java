@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class ListenHostTest
             new KvClient(client).put("key", "value");
             assertEquals("value", new KvClient(client).get("key"));
             assertEquals(ANNOUNCED + ":" + ports[0] + ":" + ports[1],
-                client.members(10_000_000_000L).getFirst().endpoint());
+                client.members(Duration.ofSeconds(10)).getFirst().endpoint());
             assertEquals(ANNOUNCED, node.context().ownAddress().host());
         }
     }
@@ -70,19 +71,19 @@ class ListenHostTest
         final String own = ":" + ports[0] + ":" + ports[1];
         try (UkehiNode node = UkehiNode.launch(context().members("1=0.0.0.0" + own)))
         {
-            while (NodeRole.LEADER != node.role())
+            while (MemberState.LEADER != node.state())
             {
                 Thread.onSpinWait();
             }
             final AdminResult refusal = node.addMember("2=localhost:1:2").get(10, TimeUnit.SECONDS);
-            assertEquals(AdminCode.INVALID, refusal.code());
+            assertEquals(AdminOutcome.INVALID, refusal.outcome());
             assertTrue(refusal.text().contains("first \"ukehi members add 1=HOST" + own + "\""), refusal.text());
-            AdminCode code = AdminCode.IN_PROGRESS;
-            while (AdminCode.IN_PROGRESS == code)
+            AdminOutcome code = AdminOutcome.IN_PROGRESS;
+            while (AdminOutcome.IN_PROGRESS == code)
             {
-                code = node.addMember("1=localhost" + own).get(10, TimeUnit.SECONDS).code();
+                code = node.addMember("1=localhost" + own).get(10, TimeUnit.SECONDS).outcome();
             }
-            assertEquals(AdminCode.DONE, code);
+            assertEquals(AdminOutcome.DONE, code);
         }
     }
 

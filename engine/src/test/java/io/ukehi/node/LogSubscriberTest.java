@@ -16,6 +16,7 @@ import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -32,8 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class LogSubscriberTest
 {
-    private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-
     @TempDir
     private Path directory;
 
@@ -104,7 +103,7 @@ class LogSubscriberTest
     {
         Await.await(() ->
         {
-            subscriber.poll(model, 10 * MS);
+            subscriber.poll(model, Duration.ofMillis(10));
             return subscriber.nextIndex() > index;
         });
     }

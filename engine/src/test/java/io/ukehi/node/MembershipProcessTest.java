@@ -9,11 +9,12 @@ import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ClusterMember;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.ReadConsistency;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +44,7 @@ class MembershipProcessTest
     private static final int CRASHES = Integer.getInteger("ukehi.crashes", 2);
     private static final int PAUSES = Integer.getInteger("ukehi.pauses", 1);
     private static final long SEED = Long.getLong("ukehi.seed", 8);
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long KILL_INTERVAL_MS = 5_000;
     private static final long DOWN_MS = 1_000;
     /** A change that takes longer than so many election timeouts is stuck. */
@@ -61,11 +62,11 @@ class MembershipProcessTest
     private static AdminAnswer done(final Supplier<AdminAnswer> request)
     {
         AdminAnswer answer = request.get();
-        for (int i = 0; i < 3 && AdminCode.NOT_CAUGHT_UP == answer.code(); i++)
+        for (int i = 0; i < 3 && AdminOutcome.NOT_CAUGHT_UP == answer.outcome(); i++)
         {
             answer = request.get();
         }
-        assertEquals(AdminCode.DONE, answer.code(), answer.text());
+        assertEquals(AdminOutcome.DONE, answer.outcome(), answer.text());
         return answer;
     }
 
@@ -109,13 +110,13 @@ class MembershipProcessTest
                     nodes.start(id);
                 }
                 Thread.sleep(1_000);
-                step("3 to 4", () -> admin.addMember(nodes.address(4), TIMEOUT_NS));
-                step("4 to 5", () -> admin.addMember(nodes.address(5), TIMEOUT_NS));
+                step("3 to 4", () -> admin.addMember(nodes.address(4), TIMEOUT));
+                step("4 to 5", () -> admin.addMember(nodes.address(5), TIMEOUT));
                 final int first = admin.leaderId();
-                step("5 to 4, the leader goes", () -> admin.removeMember(first, TIMEOUT_NS));
+                step("5 to 4, the leader goes", () -> admin.removeMember(first, TIMEOUT));
                 cluster.kill(first);
                 final int second = first == 3 ? 2 : 3;
-                step("4 to 3", () -> admin.removeMember(second, TIMEOUT_NS));
+                step("4 to 3", () -> admin.removeMember(second, TIMEOUT));
                 cluster.kill(second);
                 final int last = 6 - first - second;
                 int next = 6;
@@ -123,13 +124,13 @@ class MembershipProcessTest
                 {
                     final int newcomer = next++;
                     step(id + " replaced by " + newcomer,
-                        () -> admin.replaceMember(id, nodes.address(newcomer), TIMEOUT_NS));
+                        () -> admin.replaceMember(id, nodes.address(newcomer), TIMEOUT));
                     cluster.kill(id);
                 }
-                step("3 to 2", () -> admin.removeMember(7, TIMEOUT_NS));
-                step("2 to 1", () -> admin.removeMember(8, TIMEOUT_NS));
-                step("1 to 2", () -> admin.addMember(nodes.address(7), TIMEOUT_NS));
-                step("2 to 3", () -> admin.addMember(nodes.address(8), TIMEOUT_NS));
+                step("3 to 2", () -> admin.removeMember(7, TIMEOUT));
+                step("2 to 1", () -> admin.removeMember(8, TIMEOUT));
+                step("1 to 2", () -> admin.addMember(nodes.address(7), TIMEOUT));
+                step("2 to 3", () -> admin.addMember(nodes.address(8), TIMEOUT));
                 assertEquals("[6, 7, 8]", voters(admin).toString());
                 checkCount(admin);
             }
@@ -142,13 +143,13 @@ class MembershipProcessTest
 
     private static List<Integer> voters(final UkehiClient admin)
     {
-        return admin.members(TIMEOUT_NS).stream().filter(member -> "voter".equals(member.state()))
+        return admin.members(TIMEOUT).stream().filter(member -> "voter".equals(member.state()))
             .map(ClusterMember::id).toList();
     }
 
     private static List<Integer> learners(final UkehiClient admin)
     {
-        return admin.members(TIMEOUT_NS).stream().filter(member -> "learner".equals(member.state()))
+        return admin.members(TIMEOUT).stream().filter(member -> "learner".equals(member.state()))
             .map(ClusterMember::id).toList();
     }
 
@@ -210,26 +211,26 @@ class MembershipProcessTest
             case 0:
                 if (voters.size() > 3)
                 {
-                    return () -> admin.removeMember(voter, TIMEOUT_NS);
+                    return () -> admin.removeMember(voter, TIMEOUT);
                 }
-                return () -> admin.addMember(cluster.address(other), TIMEOUT_NS);
+                return () -> admin.addMember(cluster.address(other), TIMEOUT);
 
             case 1:
                 if (voters.size() < 5)
                 {
-                    return () -> admin.addMember(cluster.address(other), TIMEOUT_NS);
+                    return () -> admin.addMember(cluster.address(other), TIMEOUT);
                 }
-                return () -> admin.removeMember(voter, TIMEOUT_NS);
+                return () -> admin.removeMember(voter, TIMEOUT);
 
             case 2:
                 if (!learners.isEmpty())
                 {
-                    return () -> admin.removeMember(learners.get(0), TIMEOUT_NS);
+                    return () -> admin.removeMember(learners.get(0), TIMEOUT);
                 }
-                return () -> admin.addLearner(cluster.address(other), TIMEOUT_NS);
+                return () -> admin.addLearner(cluster.address(other), TIMEOUT);
 
             default:
-                return () -> admin.replaceMember(voter, cluster.address(other), TIMEOUT_NS);
+                return () -> admin.replaceMember(voter, cluster.address(other), TIMEOUT);
         }
     }
 
@@ -272,7 +273,7 @@ class MembershipProcessTest
     private double change(final UkehiClient admin)
     {
         final Random random = new Random(SEED);
-        final int[] counts = new int[AdminCode.values().length];
+        final int[] counts = new int[AdminOutcome.values().length];
         long longestNs = 0;
         long sumNs = 0;
         for (int i = 0; i < CHANGES; i++)
@@ -288,24 +289,24 @@ class MembershipProcessTest
             {
                 throw new AssertionError("change " + i + " has no end; seed " + SEED, ex);
             }
-            counts[answer.code().ordinal()]++;
+            counts[answer.outcome().ordinal()]++;
             final long tookNs = System.nanoTime() - beganNs;
             if (tookNs / 1e6 > STUCK_TIMEOUTS / 2 * CounterProcess.ELECTION_TIMEOUT_MS)
             {
-                System.out.printf("change %d: %s %s after %.1f s%n", i, answer.code(), answer.text(), tookNs / 1e9);
+                System.out.printf("change %d: %s %s after %.1f s%n", i, answer.outcome(), answer.text(), tookNs / 1e9);
             }
             longestNs = Math.max(longestNs, tookNs);
             sumNs += tookNs;
         }
         final StringBuilder text = new StringBuilder();
-        for (final AdminCode code : AdminCode.values())
+        for (final AdminOutcome code : AdminOutcome.values())
         {
             text.append(counts[code.ordinal()] > 0 ? ", " + counts[code.ordinal()] + " " + code : "");
         }
         final double longestTimeouts = longestNs / 1e6 / CounterProcess.ELECTION_TIMEOUT_MS;
         System.out.printf("%d changes%s; %.1f election timeouts each, the longest %.1f; longest gap %.1f ms%n", CHANGES,
             text, sumNs / 1e6 / CounterProcess.ELECTION_TIMEOUT_MS / CHANGES, longestTimeouts, load.takeGapMs());
-        assertTrue(counts[AdminCode.DONE.ordinal()] > 0, text.toString());
+        assertTrue(counts[AdminOutcome.DONE.ordinal()] > 0, text.toString());
         return longestTimeouts;
     }
 
@@ -325,7 +326,7 @@ class MembershipProcessTest
             load.takeGapMs();
             Thread.sleep(100);
             nothing[i] = load.takeGapMs();
-            assertEquals(AdminCode.STARTED, admin.transferLeadership(1 + admin.leaderId() % 3, TIMEOUT_NS));
+            assertEquals(AdminOutcome.STARTED, admin.transferLeadership(1 + admin.leaderId() % 3, TIMEOUT));
             Thread.sleep(100);
             transfers[i] = load.takeGapMs();
         }
@@ -415,8 +416,8 @@ class MembershipProcessTest
         {
             // It is full soon: a client that hears nothing keeps what it has, and looks for another leader in vain.
             sent[0] += stuck.offer(bytes, 0, 8) > 0 ? 1 : 0;
-            sent[1] += stuck.offerQuery(Consistency.LINEARIZABLE, 0, 0, bytes, 0, 0) > 0 ? 1 : 0;
-            sent[1] += stuck.offerQuery(Consistency.LEASE, 0, 0, bytes, 0, 0) > 0 ? 1 : 0;
+            sent[1] += stuck.offerQuery(ReadConsistency.LINEARIZABLE, 0, bytes, 0, 0) > 0 ? 1 : 0;
+            sent[1] += stuck.offerQuery(ReadConsistency.LEASE, 0, bytes, 0, 0) > 0 ? 1 : 0;
             poll(stuck, term, told);
             Thread.sleep(1);
         }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,7 +46,7 @@ class NodeDamageTest
 
             final UkehiNode node = cluster.start(damaged);
             Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= lastIndex &&
-                NodeRole.FOLLOWER == node.role() && 0 == node.counter(NodeCounters.Kind.DOUBTFUL_TO));
+                MemberState.FOLLOWER == node.state() && 0 == node.counter(NodeCounters.Kind.DOUBTFUL_TO));
             final List<Throwable> reports = cluster.errors();
             assertEquals(1, reports.size(), reports::toString);
             assertTrue(reports.getFirst() instanceof DoubtException, reports::toString);

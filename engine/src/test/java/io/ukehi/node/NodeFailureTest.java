@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -84,7 +84,7 @@ class NodeFailureTest
         final long beganNs = System.nanoTime();
         node.close();
         assertTrue(System.nanoTime() - beganNs < 5 * SECOND_NS, "closing does not hang");
-        assertEquals(NodeRole.STOPPED, node.role());
+        assertEquals(MemberState.STOPPED, node.state());
     }
 
     @Test
@@ -109,7 +109,7 @@ class NodeFailureTest
             {
                 assertTrue(isEndedUncommitted(future), "each behind it ends");
             }
-            Await.await(() -> NodeRole.STOPPED == leader.role());
+            Await.await(() -> MemberState.STOPPED == leader.state());
             assertInstanceOf(StateMachineException.class, leader.failure());
             assertEquals(-1, leader.leaderId());
             assertEquals(UkehiNode.CLOSED, leader.offer(new UnsafeBuffer(new byte[1]), 0, 1));
@@ -164,7 +164,7 @@ class NodeFailureTest
                 }
             }));
             final UkehiNode node = cluster.start(1);
-            Await.await(() -> NodeRole.STOPPED == node.role());
+            Await.await(() -> MemberState.STOPPED == node.state());
             assertInstanceOf(StateMachineException.class, node.failure());
             // Counted by the thread that ends, after it has said so.
             Await.await(() -> 1 == node.counter(NodeCounters.Kind.ERROR_COUNT));
@@ -218,7 +218,7 @@ class NodeFailureTest
                     thrown.set(ex);
                 }
             }).get(10, TimeUnit.SECONDS);
-            Await.await(() -> null != thrown.get() || NodeRole.STOPPED == node.role());
+            Await.await(() -> null != thrown.get() || MemberState.STOPPED == node.state());
             // What hangs on the future runs at once, on this thread, if the command was faster than this test.
             if (null != thrown.get())
             {
@@ -288,7 +288,7 @@ class NodeFailureTest
             });
             final Thread submitting = new Thread(() ->
             {
-                while (NodeRole.STOPPED != node.role())
+                while (MemberState.STOPPED != node.state())
                 {
                     futures.add(submit(node, 40));
                     Thread.yield();
@@ -374,7 +374,7 @@ class NodeFailureTest
             final ExecutionException ex = assertThrows(ExecutionException.class, future::get);
             assertEquals(UkehiNode.TOO_LARGE, ((RefusedCommandException)ex.getCause()).code());
             assertTrue(submit(node, tooLong - 1).get(10, TimeUnit.SECONDS).outcome() == CommandOutcome.COMMITTED);
-            assertFalse(node.role() == NodeRole.STOPPED);
+            assertFalse(node.state() == MemberState.STOPPED);
         }
     }
 }

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.Await;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.StorageException;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -74,7 +74,7 @@ class NodeLaunchTest
 
     private static boolean commits(final UkehiNode node) throws Exception
     {
-        Await.await(() -> NodeRole.LEADER == node.role());
+        Await.await(() -> MemberState.LEADER == node.state());
         return TestCluster.put(node, "a", "1").isCommitted();
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.NodeRole;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +46,8 @@ class NodeMembersTest
         {
             result = request.apply(cluster.awaitSomeLeader()).get(30, TimeUnit.SECONDS);
         }
-        while (AdminCode.NOT_LEADER == result.code() || AdminCode.STOPPED == result.code());
-        assertEquals(AdminCode.DONE, result.code(), result.text());
+        while (AdminOutcome.NOT_LEADER == result.outcome() || AdminOutcome.STOPPED == result.outcome());
+        assertEquals(AdminOutcome.DONE, result.outcome(), result.text());
     }
 
     private static String members(final UkehiNode node) throws Exception
@@ -143,20 +143,21 @@ class NodeMembersTest
             final int first = cluster.awaitLeader().context().memberId();
             final AdminResult removed =
                 cluster.node(first).removeMember(first).get(30, TimeUnit.SECONDS);
-            assertEquals(AdminCode.DONE, removed.code(), "a leader that removes itself knows that it is done");
+            assertEquals(AdminOutcome.DONE, removed.outcome(), "a leader that removes itself knows that it is done");
             cluster.stop(first);
             final UkehiNode second = cluster.awaitLeader();
             final int left = 6 - first - second.context().memberId();
             final int secondId = second.context().memberId();
             final CompletableFuture<AdminResult> once = second.removeMember(secondId);
             final CompletableFuture<AdminResult> again = second.removeMember(secondId);
-            assertEquals(AdminCode.DONE, once.get(30, TimeUnit.SECONDS).code());
-            assertEquals(AdminCode.DONE, again.get(30, TimeUnit.SECONDS).code(), "the same change, asked for twice");
+            assertEquals(AdminOutcome.DONE, once.get(30, TimeUnit.SECONDS).outcome());
+            assertEquals(AdminOutcome.DONE, again.get(30, TimeUnit.SECONDS).outcome(),
+                "the same change, asked for twice");
             cluster.stop(second.context().memberId());
             final UkehiNode last = cluster.awaitLeader();
             assertEquals(left, last.context().memberId());
             assertEquals("value", TestCluster.get(last, "key"));
-            assertEquals(AdminCode.INVALID, last.removeMember(left).get(10, TimeUnit.SECONDS).code());
+            assertEquals(AdminOutcome.INVALID, last.removeMember(left).get(10, TimeUnit.SECONDS).outcome());
         }
     }
 
@@ -169,13 +170,13 @@ class NodeMembersTest
             final CompletableFuture<AdminResult> change = leader.addMember(cluster.address(4));
             final CompletableFuture<AdminResult> again = leader.addMember(cluster.address(4));
             final AdminResult other = leader.addMember(cluster.address(5)).get(10, TimeUnit.SECONDS);
-            assertEquals(AdminCode.IN_PROGRESS, other.code());
+            assertEquals(AdminOutcome.IN_PROGRESS, other.outcome());
             for (int i = 0; !change.isDone(); i++)
             {
                 TestCluster.put(leader, "key-" + i, "value");
             }
-            assertEquals(AdminCode.NOT_CAUGHT_UP, change.get().code());
-            assertEquals(AdminCode.NOT_CAUGHT_UP, again.get(10, TimeUnit.SECONDS).code());
+            assertEquals(AdminOutcome.NOT_CAUGHT_UP, change.get().outcome());
+            assertEquals(AdminOutcome.NOT_CAUGHT_UP, again.get(10, TimeUnit.SECONDS).outcome());
             assertEquals("1 voter,2 voter,3 voter,4 learner", members(leader));
 
             cluster.start(4);
@@ -193,20 +194,20 @@ class NodeMembersTest
             final int leaderId = leader.context().memberId();
             final int other = 1 + leaderId % 3;
             final int third = 6 - leaderId - other;
-            assertEquals(AdminCode.NOT_LEADER, cluster.node(other).removeMember(third).get().code());
-            assertEquals(AdminCode.NO_SUCH_MEMBER, leader.removeMember(9).get().code());
-            assertEquals(AdminCode.NO_SUCH_MEMBER, leader.promote(9).get().code());
-            assertEquals(AdminCode.NO_SUCH_MEMBER, leader.replaceMember(9, cluster.address(4)).get().code());
-            assertEquals(AdminCode.NO_SUCH_MEMBER, leader.transferLeadership(9).get().code());
-            assertEquals(AdminCode.STARTED, leader.transferLeadership(leaderId).get().code(), "it leads already");
-            assertEquals(AdminCode.INVALID, leader.addMember("4=localhost").get().code());
-            assertEquals(AdminCode.INVALID,
-                leader.addMember(cluster.address(other).replaceFirst("^[0-9]", "4")).get().code(), "the same ports");
+            assertEquals(AdminOutcome.NOT_LEADER, cluster.node(other).removeMember(third).get().outcome());
+            assertEquals(AdminOutcome.NO_SUCH_MEMBER, leader.removeMember(9).get().outcome());
+            assertEquals(AdminOutcome.NO_SUCH_MEMBER, leader.promote(9).get().outcome());
+            assertEquals(AdminOutcome.NO_SUCH_MEMBER, leader.replaceMember(9, cluster.address(4)).get().outcome());
+            assertEquals(AdminOutcome.NO_SUCH_MEMBER, leader.transferLeadership(9).get().outcome());
+            assertEquals(AdminOutcome.STARTED, leader.transferLeadership(leaderId).get().outcome(), "it leads already");
+            assertEquals(AdminOutcome.INVALID, leader.addMember("4=localhost").get().outcome());
+            assertEquals(AdminOutcome.INVALID,
+                leader.addMember(cluster.address(other).replaceFirst("^[0-9]", "4")).get().outcome(), "the same ports");
 
             cluster.stop(third);
             Await.await(() -> leader.members().join().text().contains("silent"));
             final AdminResult refused = leader.removeMember(other).get(10, TimeUnit.SECONDS);
-            assertEquals(AdminCode.WOULD_LOSE_QUORUM, refused.code());
+            assertEquals(AdminOutcome.WOULD_LOSE_QUORUM, refused.outcome());
             assertTrue(refused.text().contains(" " + third + " do not answer"), refused.text());
             change(cluster, node -> node.removeMember(third));
         }
@@ -244,11 +245,11 @@ class NodeMembersTest
             awaitApplied(learner, leader);
             assertEquals("1 voter,2 learner", members(leader));
             // The leader also has to tell it that it has lost nothing.
-            Await.await(() -> NodeRole.FOLLOWER == learner.role());
+            Await.await(() -> MemberState.FOLLOWER == learner.state());
             cluster.stop(1);
             Await.await(() -> learner.leaderId() < 0);
             Thread.sleep(3 * ELECTION_TIMEOUT_MS);
-            assertEquals(NodeRole.FOLLOWER, learner.role());
+            assertEquals(MemberState.FOLLOWER, learner.state());
             assertEquals(0, learner.counter(NodeCounters.Kind.ELECTION_COUNT));
         }
     }
@@ -268,22 +269,22 @@ class NodeMembersTest
             IoUtil.delete(directory.resolve("node-" + wiped).toFile(), false);
             final UkehiNode returned = cluster.start(wiped);
             awaitApplied(returned, leader);
-            Await.await(() -> NodeRole.DOUBTFUL == returned.role());
+            Await.await(() -> MemberState.DOUBTFUL == returned.state());
             Await.await(() -> cluster.errors().stream().anyMatch(
                 error -> error.getMessage().contains("the log of member " + wiped + " is not the one")));
 
             cluster.stop(third);
             leader.close();
             Thread.sleep(3 * ELECTION_TIMEOUT_MS);
-            assertEquals(NodeRole.DOUBTFUL, returned.role());
+            assertEquals(MemberState.DOUBTFUL, returned.state());
             final UkehiNode back = cluster.start(third);
             Thread.sleep(3 * ELECTION_TIMEOUT_MS);
-            assertTrue(NodeRole.LEADER != back.role(), "one of three, and one that does not count");
+            assertTrue(MemberState.LEADER != back.state(), "one of three, and one that does not count");
 
             cluster.start(leader.context().memberId());
             change(cluster, node -> node.removeMember(wiped));
             change(cluster, node -> node.addMember(cluster.address(wiped)));
-            Await.await(() -> NodeRole.FOLLOWER == returned.role() || NodeRole.LEADER == returned.role());
+            Await.await(() -> MemberState.FOLLOWER == returned.state() || MemberState.LEADER == returned.state());
             assertEquals("value", TestCluster.get(cluster.awaitSomeLeader(), "key"));
         }
     }
@@ -299,10 +300,10 @@ class NodeMembersTest
             cluster.stop(wiped);
             IoUtil.delete(directory.resolve("node-" + wiped).toFile(), false);
             final UkehiNode returned = cluster.start(wiped);
-            Await.await(() -> NodeRole.DOUBTFUL == returned.role());
+            Await.await(() -> MemberState.DOUBTFUL == returned.state());
             change(cluster, node -> node.addLearner(cluster.address(wiped)));
             change(cluster, node -> node.promote(wiped));
-            Await.await(() -> NodeRole.FOLLOWER == returned.role());
+            Await.await(() -> MemberState.FOLLOWER == returned.state());
             assertEquals("1 voter,2 voter,3 voter", members(cluster.awaitSomeLeader()));
         }
     }
@@ -329,13 +330,13 @@ class NodeMembersTest
             .leaderPriority(3 == context.memberId() ? 10 : 0)))
         {
             cluster.start();
-            Await.await(() -> NodeRole.LEADER == cluster.node(3).role());
+            Await.await(() -> MemberState.LEADER == cluster.node(3).state());
             TestCluster.put(cluster.node(3), "first", "value");
             cluster.stop(3);
             final UkehiNode other = cluster.awaitLeader();
             TestCluster.put(other, "second", "value");
             final UkehiNode preferred = cluster.start(3);
-            Await.await(() -> NodeRole.LEADER == preferred.role());
+            Await.await(() -> MemberState.LEADER == preferred.state());
             assertEquals(3, cluster.awaitLeader().context().memberId());
             assertEquals("value", TestCluster.get(preferred, "first"));
             assertEquals("value", TestCluster.get(preferred, "second"));

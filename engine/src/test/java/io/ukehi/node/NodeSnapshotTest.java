@@ -8,10 +8,10 @@ import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -22,6 +22,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -197,9 +198,9 @@ class NodeSnapshotTest
             try (UkehiClient client = UkehiClient.connect(
                 new ClientContext().embeddedDriver(true).endpoints(endpoint)))
             {
-                assertEquals(AdminCode.STARTED, client.takeSnapshot(1, TimeUnit.SECONDS.toNanos(5)));
+                assertEquals(AdminOutcome.STARTED, client.takeSnapshot(1, Duration.ofSeconds(5)));
                 Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= 100);
-                final MemberSnapshots snapshots = client.status(1, TimeUnit.SECONDS.toNanos(5)).snapshots();
+                final MemberSnapshots snapshots = client.status(1, Duration.ofSeconds(5)).snapshots();
                 assertTrue(snapshots.index() >= 100, snapshots.toString());
                 assertEquals(MemberSnapshots.NONE, snapshots.receivedPercent());
             }
@@ -237,7 +238,7 @@ class NodeSnapshotTest
             final UkehiNode again = cluster.start(struck);
             Await.await(() -> again.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 leader.counter(NodeCounters.Kind.APPLIED_INDEX));
-            Await.await(() -> NodeRole.FOLLOWER == again.role());
+            Await.await(() -> MemberState.FOLLOWER == again.state());
         }
     }
 

@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +80,7 @@ class QuorumRecoveryTest
             }
             assertTrue(recover(3).index() > index);
             final UkehiNode alone = cluster.start(3);
-            Await.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> MemberState.LEADER == alone.state());
             assertEquals("last", TestCluster.get(alone, "key"));
         }
     }
@@ -104,7 +104,7 @@ class QuorumRecoveryTest
             assertArrayEquals(new int[]{1, 2, 3}, result.before().voters());
 
             final UkehiNode alone = cluster.start(1);
-            Await.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> MemberState.LEADER == alone.state());
             assertTrue(alone.term() > result.term());
             assertEquals("value", TestCluster.get(alone, "key"));
             assertEquals(1, alone.members().join().text().split(",").length);
@@ -112,11 +112,11 @@ class QuorumRecoveryTest
             final long term = alone.term();
             cluster.start(2);
             cluster.start(3);
-            Await.await(() -> NodeRole.LEADER == cluster.node(2).role() ||
-                NodeRole.LEADER == cluster.node(3).role());
+            Await.await(() -> MemberState.LEADER == cluster.node(2).state() ||
+                MemberState.LEADER == cluster.node(3).state());
             TestCluster.put(alone, "key", "another");
             Thread.sleep(1_000);
-            assertEquals(NodeRole.LEADER, alone.role(), "old members do not depose it");
+            assertEquals(MemberState.LEADER, alone.state(), "old members do not depose it");
             assertEquals(term, alone.term());
             cluster.stop(2);
             cluster.stop(3);
@@ -124,7 +124,7 @@ class QuorumRecoveryTest
             incarnation[0] = result.incarnation();
             final UkehiNode newcomer = cluster.start(4);
             final AdminResult added = alone.addMember(cluster.address(4)).get(30, TimeUnit.SECONDS);
-            assertEquals(AdminCode.DONE, added.code(), added.text());
+            assertEquals(AdminOutcome.DONE, added.outcome(), added.text());
             Await.await(() -> newcomer.counter(NodeCounters.Kind.APPLIED_INDEX) ==
                 alone.counter(NodeCounters.Kind.APPLIED_INDEX));
         }
@@ -148,7 +148,7 @@ class QuorumRecoveryTest
             assertEquals(first.term(), second.term());
             assertNotEquals(first.incarnation(), second.incarnation());
             final UkehiNode alone = cluster.start(2);
-            Await.await(() -> NodeRole.LEADER == alone.role());
+            Await.await(() -> MemberState.LEADER == alone.state());
             TestCluster.put(alone, "key", "another");
         }
     }
@@ -176,7 +176,7 @@ class QuorumRecoveryTest
         {
             for (final UkehiNode group : List.of(groups.group(0), groups.group(1)))
             {
-                Await.await(() -> NodeRole.LEADER == group.role());
+                Await.await(() -> MemberState.LEADER == group.state());
                 TestCluster.put(group, "key", "value");
             }
         }
@@ -194,7 +194,7 @@ class QuorumRecoveryTest
     private static UkehiNode startAlone(final TestCluster cluster)
     {
         final UkehiNode node = cluster.start(1);
-        Await.await(() -> NodeRole.LEADER == node.role());
+        Await.await(() -> MemberState.LEADER == node.state());
         return node;
     }
 }

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.AdminCode;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class SecondSiteTest
         for (int id = 2; id <= 4; id++)
         {
             cluster.start(id);
-            assertEquals(AdminCode.DONE, first.addLearner(cluster.address(id)).get(30, TimeUnit.SECONDS).code());
+            assertEquals(AdminOutcome.DONE, first.addLearner(cluster.address(id)).get(30, TimeUnit.SECONDS).outcome());
         }
         for (int id = 2; id <= 4; id++)
         {
@@ -118,12 +118,12 @@ class SecondSiteTest
 
         final long term = leader.term();
         final UkehiNode old = cluster.start(1);
-        Await.await(() -> NodeRole.LEADER == old.role() && leader.counter(NodeCounters.Kind.DROP_COUNT) > 0);
+        Await.await(() -> MemberState.LEADER == old.state() && leader.counter(NodeCounters.Kind.DROP_COUNT) > 0);
         assertTrue(term - old.term() > 1_000_000, "fencing tokens of the old site are lower");
         final long oldIdentity = identityOf(1);
 
         cluster.start(5);
-        assertEquals(AdminCode.DONE, leader.addLearner(cluster.address(5)).get(30, TimeUnit.SECONDS).code());
+        assertEquals(AdminOutcome.DONE, leader.addLearner(cluster.address(5)).get(30, TimeUnit.SECONDS).outcome());
         final long index = TestCluster.put(leader, "key", "new").index();
         Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
         assertEquals(term, leader.term());

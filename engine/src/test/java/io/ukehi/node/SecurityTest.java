@@ -18,7 +18,6 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DriverSecurity;
@@ -32,6 +31,7 @@ import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeCounters.Kind;
+import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.statemachine.StateMachine;
@@ -68,7 +68,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members with security and their clients, in this process and on loopback. */
 class SecurityTest
 {
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String SECRET = "a value that only members may read";
 
     @TempDir
@@ -238,8 +238,8 @@ class SecurityTest
         new KvClient(shop).put("key", "1");
         final UkehiClient reader = own(UkehiClient.openForQueries(client("grafana")));
         assertEquals("1", new KvClient(reader).get("key"));
-        assertEquals(1, reader.members(TIMEOUT_NS).size());
-        assertEquals(node.term(), reader.status(1, TIMEOUT_NS).term());
+        assertEquals(1, reader.members(TIMEOUT).size());
+        assertEquals(node.term(), reader.status(1, TIMEOUT).term());
         assertTrue(assertThrows(UkehiClientException.class, () -> new KvClient(reader).put("key", "2"))
             .getMessage().contains("role read"));
         try (UkehiClient insisting = UkehiClient.open(client("grafana")))
@@ -250,22 +250,22 @@ class SecurityTest
         }
         for (final UkehiClient client : List.of(reader, shop))
         {
-            assertEquals(AdminCode.INVALID, client.takeSnapshot(1, TIMEOUT_NS));
-            assertEquals(AdminCode.INVALID, client.stepDown(TIMEOUT_NS));
+            assertEquals(AdminOutcome.INVALID, client.takeSnapshot(1, TIMEOUT));
+            assertEquals(AdminOutcome.INVALID, client.stepDown(TIMEOUT));
             for (final AdminAnswer answer : List.of(
-                client.removeMember(1, TIMEOUT_NS), client.promote(1, TIMEOUT_NS),
-                client.addMember("2=localhost:1:2", TIMEOUT_NS), client.addLearner("2=localhost:1:2", TIMEOUT_NS),
-                client.replaceMember(1, "2=localhost:1:2", TIMEOUT_NS)))
+                client.removeMember(1, TIMEOUT), client.promote(1, TIMEOUT),
+                client.addMember("2=localhost:1:2", TIMEOUT), client.addLearner("2=localhost:1:2", TIMEOUT),
+                client.replaceMember(1, "2=localhost:1:2", TIMEOUT)))
             {
                 assertTrue(answer.text().contains("needs the role admin"), answer::toString);
             }
         }
         final UkehiClient ops = own(UkehiClient.openForQueries(client("ops")));
-        assertNotEquals(AdminCode.INVALID, ops.takeSnapshot(1, TIMEOUT_NS));
+        assertNotEquals(AdminOutcome.INVALID, ops.takeSnapshot(1, TIMEOUT));
 
         // This client has its session, and does not know that it may no longer write.
         Pki.put(pki.of("host1").resolve("roles"), "ops write\nshop read\ngrafana write\n");
-        await(() -> AdminCode.INVALID == ops.takeSnapshot(1, TIMEOUT_NS));
+        await(() -> AdminOutcome.INVALID == ops.takeSnapshot(1, TIMEOUT));
         final UnsafeBuffer command = TestCluster.putCommand("key", "3");
         final long before = drops("not_allowed");
         assertTrue(shop.offer(command, 0, command.capacity()) > 0);
@@ -467,7 +467,7 @@ class SecurityTest
         final long sessionId = client.sessionId();
         for (final int next : List.of(id % 3 + 1, id))
         {
-            assertEquals(AdminCode.STARTED, client.transferLeadership(next, TIMEOUT_NS));
+            assertEquals(AdminOutcome.STARTED, client.transferLeadership(next, TIMEOUT));
             new KvClient(client).put("key", "1");
             assertEquals(sessionId, client.sessionId());
         }

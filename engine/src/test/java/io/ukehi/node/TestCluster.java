@@ -2,12 +2,12 @@ package io.ukehi.node;
 
 import static io.ukehi.Await.await;
 
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.kv.KvStatus;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,7 +165,7 @@ public final class TestCluster implements AutoCloseable
             leader[0] = null;
             for (int id = 1; id < nodes.length; id++)
             {
-                if (isRunning(id) && NodeRole.LEADER == nodes[id].role())
+                if (isRunning(id) && MemberState.LEADER == nodes[id].state())
                 {
                     leader[0] = nodes[id];
                 }
@@ -185,7 +185,7 @@ public final class TestCluster implements AutoCloseable
             leader[0] = null;
             for (final UkehiNode node : nodes)
             {
-                if (null != node && NodeRole.LEADER == node.role() &&
+                if (null != node && MemberState.LEADER == node.state() &&
                     (null == leader[0] || leader[0].term() < node.term()))
                 {
                     leader[0] = node;
@@ -198,7 +198,7 @@ public final class TestCluster implements AutoCloseable
 
     private boolean isRunning(final int id)
     {
-        return null != nodes[id] && NodeRole.STOPPED != nodes[id].role();
+        return null != nodes[id] && MemberState.STOPPED != nodes[id].state();
     }
 
     private boolean areAllFollowing(final int leaderId)

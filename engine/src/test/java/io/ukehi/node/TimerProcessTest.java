@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import io.ukehi.raft.ReadConsistency;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
@@ -53,7 +54,7 @@ class TimerProcessTest
     /** Number of timers that have fired at a member that the client knows. */
     private long fired(final UkehiClient client)
     {
-        client.readStale(Long.MAX_VALUE, UkehiClient.ANY_MEMBER, new UnsafeBuffer(new byte[1]), 0, 1, answer);
+        client.read(ReadConsistency.ANY_AGE, UkehiClient.ANY_MEMBER, new UnsafeBuffer(new byte[1]), 0, 1, answer);
         return answer.getLong(0);
     }
 

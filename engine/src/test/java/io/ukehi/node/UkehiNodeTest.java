@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.log.Durability;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -60,7 +60,7 @@ class UkehiNodeTest
             assertTrue(TestCluster.put(leader, "a", "1").isCommitted());
             final long term = leader.term();
             leader.close();
-            assertEquals(NodeRole.STOPPED, leader.role());
+            assertEquals(MemberState.STOPPED, leader.state());
             final UkehiNode next = cluster.awaitLeader();
             assertTrue(next.term() > term);
             assertEquals("1", TestCluster.get(next, "a"));
@@ -89,7 +89,7 @@ class UkehiNodeTest
             assertTrue(result.get().isCommitted());
             final long term = leader.term();
             leader.close();
-            assertEquals(NodeRole.STOPPED, leader.role());
+            assertEquals(MemberState.STOPPED, leader.state());
             assertTrue(invokeUntilLeader(cluster).term() > term);
             assertEquals(List.of(), cluster.errors());
         }
@@ -111,7 +111,7 @@ class UkehiNodeTest
             invoke(cluster);
             for (int id = 1; id <= cluster.size(); id++)
             {
-                if (NodeRole.LEADER == cluster.node(id).role())
+                if (MemberState.LEADER == cluster.node(id).state())
                 {
                     return cluster.node(id);
                 }

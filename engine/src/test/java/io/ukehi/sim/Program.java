@@ -6,12 +6,12 @@ import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.QueryRejectedException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.LeaderLease;
+import io.ukehi.raft.QueryOutcome;
 import io.ukehi.raft.ReadConsistency;
 import java.util.HashMap;
 import java.util.List;
@@ -343,7 +343,7 @@ final class Program extends User
         if (happens(8))
         {
             final Read beside = beginRead(true);
-            final long id = client.offerQuery(Consistency.STALE, Long.MAX_VALUE, UkehiClient.ANY_MEMBER,
+            final long id = client.offerQuery(ReadConsistency.ANY_AGE, UkehiClient.ANY_MEMBER,
                 new UnsafeBuffer(beside.query()), 0, beside.query().length);
             check(id < 0 || null == reads.put(id, beside), "a correlation id is given once");
         }
@@ -355,7 +355,7 @@ final class Program extends User
             onAnswer(read, client.readIndex(), answer);
         });
         return null == thrown ||
-            thrown instanceof QueryRejectedException rejected && QueryCode.REJECTED_UNSUPPORTED == rejected.code();
+            thrown instanceof QueryRejectedException rejected && QueryOutcome.UNSUPPORTED == rejected.outcome();
     }
 
     /** Returns whether the caller has learned that the query fails. */
@@ -365,8 +365,8 @@ final class Program extends User
         final Throwable thrown = timed(messageTimeoutNs, () ->
             client.read(CONSISTENCIES[random.nextInt(CONSISTENCIES.length)], CheckedStore.FAULTY_QUERY));
         check(null != thrown, "a query that throws has no answer");
-        final QueryCode code = host.wire.isReleased() ? QueryCode.REJECTED_UNSUPPORTED : QueryCode.FAILED;
-        if (thrown instanceof QueryRejectedException rejected && code == rejected.code())
+        final QueryOutcome outcome = host.wire.isReleased() ? QueryOutcome.UNSUPPORTED : QueryOutcome.FAILED;
+        if (thrown instanceof QueryRejectedException rejected && outcome == rejected.outcome())
         {
             world.hit(FaultKind.QUERY_THROWS);
             check(host.wire.isReleased() || rejected.getMessage().contains(Planned.MESSAGE),

@@ -4,10 +4,11 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.connection.MessageSender;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,8 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Sender extends User implements ReplyListener, QueryListener
 {
-    private static final Consistency[] CONSISTENCIES =
-        {Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER, Consistency.STALE};
+    private static final Level[] LEVELS = {Level.LINEARIZABLE, Level.LEASE, Level.FOLLOWER, Level.STALE};
 
     private final Map<Long, Call> commands = new LinkedHashMap<>();
     private final Map<Long, Read> reads = new HashMap<>();
@@ -182,13 +182,13 @@ final class Sender extends User implements ReplyListener, QueryListener
 
     private boolean offerQuery()
     {
-        final Consistency consistency = CONSISTENCIES[random.nextInt(CONSISTENCIES.length)];
-        final Read read = !wantsLongReply() ? beginRead(Consistency.STALE == consistency) : new Read(
+        final Level level = LEVELS[random.nextInt(LEVELS.length)];
+        final Read read = !wantsLongReply() ? beginRead(Level.STALE == level) : new Read(
             0, LongReplies.request(random, happens(4) ? random.nextInt(LongReplies.MAX_LENGTH) : 0), Call.NO_OP, 0,
             List.of());
         final UnsafeBuffer query = new UnsafeBuffer(read.query());
-        final long id =
-            client.offerQuery(consistency, Long.MAX_VALUE, UkehiClient.ANY_MEMBER, query, 0, query.capacity());
+        final long id = client.offerQuery(
+            new ReadConsistency(level, Long.MAX_VALUE), UkehiClient.ANY_MEMBER, query, 0, query.capacity());
         check(id < 0 || null == reads.put(id, read), "a correlation id is given once");
         return id > 0;
     }

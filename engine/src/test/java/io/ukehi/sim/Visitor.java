@@ -1,7 +1,8 @@
 package io.ukehi.sim;
 
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,7 +40,7 @@ final class Visitor extends User
         }
         client.poll(null);
         final long result = client.offerQuery(
-            Consistency.STALE, 0, OLD_SITE, new UnsafeBuffer(new byte[0]), 0, 0);
+            ReadConsistency.stale(Duration.ZERO), OLD_SITE, new UnsafeBuffer(new byte[0]), 0, 0);
         check(result < 0, "a client reads only from its own cluster");
         check(!namesNewSite || UkehiClient.TWO_CLUSTERS != result, "a client that names its cluster ignores others");
         if (namesNewSite ? client.sessionId() > 0 : UkehiClient.TWO_CLUSTERS == result)

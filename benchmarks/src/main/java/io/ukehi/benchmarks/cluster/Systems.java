@@ -1,7 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +24,9 @@ final class Systems implements Iterable<String>
         BY_NAME.put("ukehi-driver-thread", name -> new UkehiSystem(name, Threading.DRIVER_THREAD));
         BY_NAME.put("ukehi-two-threads", name -> new UkehiSystem(name, Threading.MEMBERS_THREAD));
         BY_NAME.put("ukehi-one-thread", name -> new UkehiSystem(name, Threading.ONE_THREAD));
-        BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Consistency.LINEARIZABLE));
-        BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Consistency.LEASE));
-        BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Consistency.FOLLOWER));
+        BY_NAME.put("ukehi-read-index", name -> new UkehiSystem(name, Level.LINEARIZABLE));
+        BY_NAME.put("ukehi-read-lease", name -> new UkehiSystem(name, Level.LEASE));
+        BY_NAME.put("ukehi-read-follower", name -> new UkehiSystem(name, Level.FOLLOWER));
         BY_NAME.put("ukehi-beside-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.BESIDE));
         BY_NAME.put("ukehi-tap", name -> new UkehiSystem(name, UkehiSystem.Tap.ECHO));
         BY_NAME.put("ukehi-push", name -> new UkehiSystem(name, UkehiSystem.Tap.PUSH));

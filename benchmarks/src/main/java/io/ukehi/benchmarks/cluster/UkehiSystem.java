@@ -2,7 +2,6 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.cli.load.EchoClient;
 import io.ukehi.internal.cli.load.EchoListener;
 import io.ukehi.internal.cli.load.EchoStateMachine;
@@ -13,6 +12,7 @@ import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.ReadConsistency.Level;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import io.ukehi.tap.LogSubscriber;
@@ -34,7 +34,7 @@ import org.agrona.concurrent.IdleStrategy;
  *
  * @param reads what the client's reads must see; null if it sends commands.
  */
-record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap) implements EchoSystem
+record UkehiSystem(String title, Threading threading, Level reads, Tap tap) implements EchoSystem
 {
     /** The title of the system whose members and client have certificates. */
     static final String SECURE = "ukehi-secure";
@@ -69,7 +69,7 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
         this(title, Threading.NODE_THREAD, null, tap);
     }
 
-    UkehiSystem(final String title, final Consistency reads)
+    UkehiSystem(final String title, final Level reads)
     {
         this(title, Threading.NODE_THREAD, reads, Tap.NONE);
     }
@@ -91,7 +91,7 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
     public double floorUs(final ClusterSettings settings, final Floor floor)
     {
         return null == reads ? EchoSystem.super.floorUs(settings, floor) :
-            floor.roundTripUs() * (Consistency.LEASE == reads || 1 == settings.nodes() ? 1 : 2);
+            floor.roundTripUs() * (Level.LEASE == reads || 1 == settings.nodes() ? 1 : 2);
     }
 
     /** What all members of Ukehi have in common. Each chooses its own way to wait, unless the user has chosen one. */
@@ -123,7 +123,7 @@ record UkehiSystem(String title, Threading threading, Consistency reads, Tap tap
         return commonContext(settings, title, memberId)
             .driverMode(driverMode(settings))
             .aeronDirectoryName(settings.driverDirectory(memberId))
-            .readLease(Consistency.LEASE == reads)
+            .readLease(Level.LEASE == reads)
             .useAgentInvoker(threading.isInvoked())
             .securityDirectoryName(certificate(settings, "member" + memberId, Role.MEMBER))
             .stateMachine(new EchoStateMachine(Tap.PUSH == tap));

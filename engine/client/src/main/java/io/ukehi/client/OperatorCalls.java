@@ -3,6 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.internal.client.Member;
+import io.ukehi.raft.AdminOutcome;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -97,30 +98,30 @@ final class OperatorCalls
         }
     }
 
-    AdminCode transferLeadership(final int targetId, final long timeoutNs)
+    AdminAnswer transferLeadership(final int targetId, final long timeoutNs)
     {
         if (core.leaderId() == targetId)
         {
-            return AdminCode.STARTED;
+            return new AdminAnswer(AdminCode.STARTED, "");
         }
-        final AdminCode code = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs).code();
-        if (AdminCode.STARTED == code && !awaitChange(() -> core.leaderId() == targetId, timeoutNs))
+        final AdminAnswer answer = askLeader(AdminOperation.TRANSFER_LEADERSHIP, targetId, "", timeoutNs);
+        if (AdminOutcome.STARTED == answer.outcome() && !awaitChange(() -> core.leaderId() == targetId, timeoutNs))
         {
             throw new ClientTimeoutException("member " + targetId + " does not lead; the leader is " + core.leaderId());
         }
-        return code;
+        return answer;
     }
 
-    AdminCode stepDown(final long timeoutNs)
+    AdminAnswer stepDown(final long timeoutNs)
     {
         final long before = core.leader.term();
-        final AdminCode code = askLeader(AdminOperation.STEP_DOWN, 0, "", timeoutNs).code();
-        if (AdminCode.STARTED == code &&
+        final AdminAnswer answer = askLeader(AdminOperation.STEP_DOWN, 0, "", timeoutNs);
+        if (AdminOutcome.STARTED == answer.outcome() &&
             !awaitChange(() -> core.leaderId() > 0 && core.leader.term() > before, timeoutNs))
         {
             throw new ClientTimeoutException("the leader has stepped down, and no other member leads yet");
         }
-        return code;
+        return answer;
     }
 
     AdminAnswer askLeader(
@@ -129,9 +130,9 @@ final class OperatorCalls
         return calls.call(() -> ask(UkehiClient.ANY_MEMBER, operation, targetId, subject, timeoutNs));
     }
 
-    AdminCode takeSnapshot(final int memberId, final long timeoutNs)
+    AdminAnswer takeSnapshot(final int memberId, final long timeoutNs)
     {
-        return calls.call(() -> ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs)).code();
+        return calls.call(() -> ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs));
     }
 
     /** Asks the leader or a given member, again and again until it answers or the timeout has passed. */
@@ -159,13 +160,13 @@ final class OperatorCalls
             }
             calls.await(() -> null != core.adminAnswer, ctx.keepAliveTimeoutNs(), WHEN);
             answer = core.adminAnswer;
-            final AdminCode code = null == answer ? null : answer.code();
-            if (AdminCode.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
+            final AdminOutcome code = null == answer ? null : answer.outcome();
+            if (AdminOutcome.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
             {
                 // An earlier request has removed the member, but its answer was lost with the leader or came too late.
                 return new AdminAnswer(AdminCode.DONE, "");
             }
-            if (null != code && !(isForLeader && (AdminCode.NOT_LEADER == code || AdminCode.RECOVERING == code)))
+            if (null != code && !(isForLeader && (AdminOutcome.NOT_LEADER == code || AdminOutcome.RECOVERING == code)))
             {
                 return answer;
             }

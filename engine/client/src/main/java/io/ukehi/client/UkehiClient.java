@@ -4,7 +4,6 @@ import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
-import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.client.LeaderFinder;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
@@ -567,7 +566,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminOutcome transferLeadership(final int targetId, final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, operator.transferLeadership(targetId, nanos(timeout)));
+        return operator.transferLeadership(targetId, nanos(timeout)).outcome();
     }
 
     /**
@@ -579,7 +578,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminOutcome stepDown(final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, operator.stepDown(nanos(timeout)));
+        return operator.stepDown(nanos(timeout)).outcome();
     }
 
     /**
@@ -592,7 +591,7 @@ public final class UkehiClient implements AutoCloseable
      */
     public AdminOutcome takeSnapshot(final int memberId, final Duration timeout)
     {
-        return Codes.as(AdminOutcome.class, operator.takeSnapshot(memberId, nanos(timeout)));
+        return operator.takeSnapshot(memberId, nanos(timeout)).outcome();
     }
 
     /**
@@ -766,21 +765,21 @@ public final class UkehiClient implements AutoCloseable
     @Deprecated(since = "0.4.0")
     public AdminCode transferLeadership(final int targetId, final long timeoutNs)
     {
-        return operator.transferLeadership(targetId, timeoutNs);
+        return operator.transferLeadership(targetId, timeoutNs).code();
     }
 
     /** @deprecated Use {@link #stepDown(Duration)}, which returns an {@link AdminOutcome}. */
     @Deprecated(since = "0.4.0")
     public AdminCode stepDown(final long timeoutNs)
     {
-        return operator.stepDown(timeoutNs);
+        return operator.stepDown(timeoutNs).code();
     }
 
     /** @deprecated Use {@link #takeSnapshot(int, Duration)}, which returns an {@link AdminOutcome}. */
     @Deprecated(since = "0.4.0")
     public AdminCode takeSnapshot(final int memberId, final long timeoutNs)
     {
-        return operator.takeSnapshot(memberId, timeoutNs);
+        return operator.takeSnapshot(memberId, timeoutNs).code();
     }
 
     /** @deprecated Use {@link #addMember(String, Duration)}. */

@@ -3,9 +3,9 @@ package io.ukehi.partition;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -52,7 +52,7 @@ public final class GroupClients implements AutoCloseable
         final String directory = Strings.isEmpty(first.aeronDirectoryName()) ? null : first.aeronDirectoryName();
         // The only group may have any id.
         final UkehiClient firstClient = UkehiClient.connect(1 == first.groups() ? first : first.groupId(0));
-        final int told = firstClient.groupCount(first.connectTimeoutNs());
+        final int told = firstClient.groupCount(Duration.ofNanos(first.connectTimeoutNs()));
         final int count = 0 == told ? first.groups() : told;
         final GroupClients all = new GroupClients(count);
         all.clients.add(firstClient);
@@ -101,7 +101,7 @@ public final class GroupClients implements AutoCloseable
         }
         try (UkehiClient second = UkehiClient.openForQueries(context.groups(2).groupId(1)))
         {
-            second.groupCount(TimeUnit.MILLISECONDS.toNanos(500));
+            second.groupCount(Duration.ofMillis(500));
             return true;
         }
         catch (final UkehiClientException ignore)

@@ -2,9 +2,10 @@ package io.ukehi.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ukehi.codecs.client.Consistency;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +32,7 @@ class ClientMembersTest
         final UkehiClient client = cluster.connect(cluster.context().endpoints(cluster.endpoint(1)));
         cluster.node(1).tellMembers(7, cluster.endpoint(1) + "," + cluster.endpoint(2) + "," + cluster.endpoint(3));
         cluster.await(client, NOBODY, "three members are asked", () ->
-            3 == client.clusterStatus(100_000_000L).members().size());
+            3 == client.clusterStatus(Duration.ofMillis(100)).members().size());
 
         cluster.lead(3, 5);
         cluster.node(1).redirect();
@@ -39,7 +40,7 @@ class ClientMembersTest
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         client.request(new UnsafeBuffer(new byte[8]), 0, 8, reply);
         assertEquals(3, client.leaderId());
-        client.read(Consistency.STALE, Long.MAX_VALUE, 2, new UnsafeBuffer(new byte[8]), 0, 8,
+        client.read(ReadConsistency.ANY_AGE, 2, new UnsafeBuffer(new byte[8]), 0, 8,
             reply);
         assertEquals(2, client.readMemberId());
     }

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.raft.ReadConsistency;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -146,7 +146,7 @@ class DriverRestartTest
             {
             };
         }
-        final long id = client.offerQuery(Consistency.LINEARIZABLE, 0, UkehiClient.ANY_MEMBER, buffer, 0, 8);
+        final long id = client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8);
         assertTrue(id > 0);
         driver.close();
         driver = launchDriver();

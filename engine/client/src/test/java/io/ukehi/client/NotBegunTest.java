@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ConnectCode;
+import java.time.Duration;
 import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -76,7 +77,7 @@ class NotBegunTest
         cluster.lead(2, 1);
         final UkehiClient client = cluster.connect(cluster.context());
         assertTrue(isEcho(client));
-        assertEquals(0, client.status(1, MILLISECONDS.toNanos(5000)).identity());
+        assertEquals(0, client.status(1, Duration.ofMillis(5000)).identity());
         cluster.lead(3, 2);
         cluster.node(2).redirect();
         cluster.await(client, new Ends(), "the next leader", () -> 3 == client.leaderId());

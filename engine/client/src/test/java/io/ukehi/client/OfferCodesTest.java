@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.ConnectCode;
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.raft.ReadConsistency;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,7 +47,7 @@ class OfferCodesTest
 
     private long offerQuery(final UkehiClient client)
     {
-        return client.offerQuery(Consistency.LINEARIZABLE, 0, UkehiClient.ANY_MEMBER, buffer, 0, 8);
+        return client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, 8);
     }
 
     private void awaitCode(final UkehiClient client, final long code)
@@ -147,7 +147,7 @@ class OfferCodesTest
         final UkehiClient client = cluster.connect(cluster.context());
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE, client.offer(buffer, 0, buffer.capacity()));
         assertEquals(UkehiClient.MESSAGE_TOO_LARGE,
-            client.offerQuery(Consistency.LINEARIZABLE, 0, UkehiClient.ANY_MEMBER, buffer, 0, buffer.capacity()));
+            client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, buffer, 0, buffer.capacity()));
         assertTrue(offer(client) > 0);
         assertTrue(offer(client) > 0);
         assertEquals(UkehiClient.BACK_PRESSURED, offer(client));

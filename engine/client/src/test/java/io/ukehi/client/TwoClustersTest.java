@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.agrona.CloseHelper;
@@ -95,11 +96,11 @@ class TwoClustersTest
         cluster.await(client, ends, "the other cluster", () -> UkehiClient.TWO_CLUSTERS == client.offer(buffer, 0, 8));
 
         assertEquals(UkehiClient.TWO_CLUSTERS,
-            client.offerQuery(Consistency.STALE, Long.MAX_VALUE, 1, buffer, 0, 8));
+            client.offerQuery(ReadConsistency.ANY_AGE, 1, buffer, 0, 8));
         shouldNameBoth(assertThrows(TwoClustersException.class,
             () -> client.request(buffer, 0, 8, new ExpandableArrayBuffer(), ends)).getMessage());
         shouldNameBoth(assertThrows(TwoClustersException.class, () -> client.read(
-            Consistency.LINEARIZABLE, 0, 0, buffer, 0, 8, new ExpandableArrayBuffer(), ends)).getMessage());
+            ReadConsistency.LINEARIZABLE, 0, buffer, 0, 8, new ExpandableArrayBuffer(), ends)).getMessage());
         assertEquals(List.of(), cluster.node(3).commands);
 
         // Once that has been put right the client goes on, with the command that was under way.
@@ -133,7 +134,7 @@ class TwoClustersTest
         {
             for (int i = 0; i < 2; i++)
             {
-                final ClusterStatus status = client.clusterStatus(SECONDS.toNanos(10));
+                final ClusterStatus status = client.clusterStatus(Duration.ofSeconds(10));
                 assertEquals(List.of(), status.silent());
                 assertEquals(Map.of(ONE, List.of(1, 2), OTHER, List.of(3)), status.clusters());
             }

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.raft.AdminOutcome;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class UkehiClientAdminTest
 {
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private FakeCluster cluster;
     private UkehiClient client;
@@ -38,7 +39,7 @@ class UkehiClientAdminTest
     @Test
     void shouldNotAskForWhatIsSoAlready()
     {
-        assertEquals(AdminCode.STARTED, client.transferLeadership(2, TIMEOUT_NS));
+        assertEquals(AdminOutcome.STARTED, client.transferLeadership(2, TIMEOUT));
         assertTrue(cluster.node(2).operations.isEmpty());
     }
 
@@ -50,7 +51,7 @@ class UkehiClientAdminTest
             cluster.lead(3, 5);
             cluster.node(2).redirect();
         };
-        assertEquals(AdminCode.STARTED, client.transferLeadership(3, TIMEOUT_NS));
+        assertEquals(AdminOutcome.STARTED, client.transferLeadership(3, TIMEOUT));
         assertEquals(List.of("TRANSFER_LEADERSHIP 3"), cluster.node(2).operations);
         assertEquals(3, client.leaderId());
     }
@@ -58,7 +59,7 @@ class UkehiClientAdminTest
     @Test
     void shouldSayThatTheTargetDoesNotLeadWhenTheTransferIsGivenUp()
     {
-        assertTrue(assertThrows(ClientTimeoutException.class, () -> client.transferLeadership(3, TIMEOUT_NS / 4))
+        assertTrue(assertThrows(ClientTimeoutException.class, () -> client.transferLeadership(3, TIMEOUT.dividedBy(4)))
             .getMessage().contains("the leader is 2"));
     }
 
@@ -66,9 +67,9 @@ class UkehiClientAdminTest
     void shouldTellWhyItWasRefused()
     {
         cluster.node(2).adminCode = AdminCode.NO_SUCH_MEMBER;
-        assertEquals(AdminCode.NO_SUCH_MEMBER, client.transferLeadership(1, TIMEOUT_NS));
+        assertEquals(AdminOutcome.NO_SUCH_MEMBER, client.transferLeadership(1, TIMEOUT));
         cluster.node(2).adminCode = AdminCode.BUSY;
-        assertEquals(AdminCode.BUSY, client.transferLeadership(1, TIMEOUT_NS));
+        assertEquals(AdminOutcome.BUSY, client.transferLeadership(1, TIMEOUT));
     }
 
     @Test
@@ -79,7 +80,7 @@ class UkehiClientAdminTest
             cluster.lead(1, 6);
             cluster.node(2).redirect();
         };
-        assertEquals(AdminCode.STARTED, client.stepDown(TIMEOUT_NS));
+        assertEquals(AdminOutcome.STARTED, client.stepDown(TIMEOUT));
         assertEquals(1, client.leaderId());
         assertEquals(6, client.term());
     }
@@ -88,31 +89,31 @@ class UkehiClientAdminTest
     void shouldAskTheMemberThatIsToTakeASnapshot()
     {
         cluster.node(3).adminCode = AdminCode.UNSUPPORTED;
-        assertEquals(AdminCode.STARTED, client.takeSnapshot(1, TIMEOUT_NS));
-        assertEquals(AdminCode.UNSUPPORTED, client.takeSnapshot(3, TIMEOUT_NS));
+        assertEquals(AdminOutcome.STARTED, client.takeSnapshot(1, TIMEOUT));
+        assertEquals(AdminOutcome.UNSUPPORTED, client.takeSnapshot(3, TIMEOUT));
         assertEquals(List.of("TAKE_SNAPSHOT 0"), cluster.node(1).operations);
-        assertThrows(IllegalArgumentException.class, () -> client.takeSnapshot(9, TIMEOUT_NS));
+        assertThrows(IllegalArgumentException.class, () -> client.takeSnapshot(9, TIMEOUT));
     }
 
     @Test
     void shouldSayWhoIsSilentWhenNobodyAnswers()
     {
         cluster.node(1).isSilent = true;
-        assertThrows(ClientTimeoutException.class, () -> client.takeSnapshot(1, TIMEOUT_NS / 4));
+        assertThrows(ClientTimeoutException.class, () -> client.takeSnapshot(1, TIMEOUT.dividedBy(4)));
     }
 
     @Test
     void shouldAskForAChangeOfTheMembersAndTellWhatBecameOfIt()
     {
         cluster.node(2).adminCode = AdminCode.DONE;
-        assertEquals(new AdminAnswer(AdminCode.DONE, ""), client.addMember("4=a:1:2", TIMEOUT_NS));
-        assertEquals(AdminCode.DONE, client.addLearner("5=b:1:2", TIMEOUT_NS).code());
-        assertEquals(AdminCode.DONE, client.promote(5, TIMEOUT_NS).code());
-        assertEquals(AdminCode.DONE, client.replaceMember(3, "6=c:1:2", TIMEOUT_NS).code());
+        assertEquals(new AdminAnswer(AdminCode.DONE, ""), client.addMember("4=a:1:2", TIMEOUT));
+        assertEquals(AdminOutcome.DONE, client.addLearner("5=b:1:2", TIMEOUT).outcome());
+        assertEquals(AdminOutcome.DONE, client.promote(5, TIMEOUT).outcome());
+        assertEquals(AdminOutcome.DONE, client.replaceMember(3, "6=c:1:2", TIMEOUT).outcome());
         cluster.node(2).adminCode = AdminCode.WOULD_LOSE_QUORUM;
         cluster.node(2).adminText = "3 does not answer";
         assertEquals(new AdminAnswer(AdminCode.WOULD_LOSE_QUORUM, "3 does not answer"),
-            client.removeMember(1, TIMEOUT_NS));
+            client.removeMember(1, TIMEOUT));
         assertEquals(List.of("ADD_MEMBER 0 4=a:1:2", "ADD_LEARNER 0 5=b:1:2", "PROMOTE_MEMBER 5",
             "REPLACE_MEMBER 3 6=c:1:2", "REMOVE_MEMBER 1"), cluster.node(2).operations);
     }
@@ -128,8 +129,8 @@ class UkehiClientAdminTest
             cluster.node(2).redirect();
         };
         cluster.node(3).adminCode = AdminCode.NO_SUCH_MEMBER;
-        assertEquals(AdminCode.DONE, client.removeMember(2, TIMEOUT_NS).code());
-        assertEquals(AdminCode.NO_SUCH_MEMBER, client.removeMember(2, TIMEOUT_NS).code(), "asked once");
+        assertEquals(AdminOutcome.DONE, client.removeMember(2, TIMEOUT).outcome());
+        assertEquals(AdminOutcome.NO_SUCH_MEMBER, client.removeMember(2, TIMEOUT).outcome(), "asked once");
     }
 
     @Test
@@ -140,6 +141,6 @@ class UkehiClientAdminTest
         assertEquals(List.of(
             new ClusterMember(1, "a:1:2", "voter", 40, "heard"),
             new ClusterMember(2, "b:1:2", "voter", 41, "leads"),
-            new ClusterMember(7, "c:1:2", "learner", -1, "")), client.members(TIMEOUT_NS));
+            new ClusterMember(7, "c:1:2", "learner", -1, "")), client.members(TIMEOUT));
     }
 }

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.raft.QueryOutcome;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,9 +43,10 @@ class UkehiClientQueryTest
         cluster.close();
     }
 
-    private String read(final Consistency consistency, final int memberId)
+    private String read(final Level level, final int memberId)
     {
-        final int length = client.read(consistency, 5, memberId, query, 0, query.capacity(), reply);
+        final ReadConsistency consistency = new ReadConsistency(level, 5);
+        final int length = client.read(consistency, memberId, query, 0, query.capacity(), reply);
         return reply.getStringWithoutLengthAscii(0, length);
     }
 
@@ -60,7 +64,7 @@ class UkehiClientQueryTest
         for (int i = 0; i < 2; i++)
         {
             assertTrue(offerLinearizable() > 0);
-            assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+            assertEquals("what", read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
         }
         assertEquals(UkehiClient.BACK_PRESSURED, offerLinearizable());
         client.close();
@@ -69,14 +73,14 @@ class UkehiClientQueryTest
 
     private long offerLinearizable()
     {
-        return client.offerQuery(Consistency.LINEARIZABLE, 0, UkehiClient.ANY_MEMBER, query, 0, query.capacity());
+        return client.offerQuery(ReadConsistency.LINEARIZABLE, UkehiClient.ANY_MEMBER, query, 0, query.capacity());
     }
 
     @Test
     void shouldAskTheLeaderWhatMustBeLinearizable()
     {
-        assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
-        assertEquals("what", read(Consistency.LEASE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.LEASE, UkehiClient.ANY_MEMBER));
         assertEquals(List.of(Consistency.LINEARIZABLE, Consistency.LEASE), cluster.node(2).queries);
         assertEquals(77, client.readIndex());
         assertEquals(2, client.readMemberId());
@@ -85,11 +89,11 @@ class UkehiClientQueryTest
     @Test
     void shouldAskTheMemberThatIsNamed()
     {
-        assertEquals("what", read(Consistency.FOLLOWER, 3));
+        assertEquals("what", read(Level.FOLLOWER, 3));
         assertEquals(3, client.readMemberId());
-        assertEquals("what", read(Consistency.STALE, 1));
+        assertEquals("what", read(Level.STALE, 1));
         assertEquals(1, client.readMemberId());
-        assertThrows(IllegalArgumentException.class, () -> read(Consistency.STALE, 9));
+        assertThrows(IllegalArgumentException.class, () -> read(Level.STALE, 9));
     }
 
     /** Without a way back it would drop the question, and the client would wait for the answer until it is late. */
@@ -99,7 +103,7 @@ class UkehiClientQueryTest
         cluster.node(3).connectsToIgnore = 3;
         client = cluster.connect(cluster.context().messageTimeoutNs(TimeUnit.SECONDS.toNanos(3)));
         final long beganNs = System.nanoTime();
-        assertEquals("what", read(Consistency.FOLLOWER, 3));
+        assertEquals("what", read(Level.FOLLOWER, 3));
         assertTrue(System.nanoTime() - beganNs < TimeUnit.SECONDS.toNanos(2));
         assertEquals(0, cluster.node(3).connectsToIgnore);
         assertEquals(1, cluster.node(3).queries.size());
@@ -110,7 +114,7 @@ class UkehiClientQueryTest
     {
         for (int i = 0; i < 10; i++)
         {
-            read(Consistency.FOLLOWER, UkehiClient.ANY_MEMBER);
+            read(Level.FOLLOWER, UkehiClient.ANY_MEMBER);
         }
         assertTrue(cluster.node(2).queries.isEmpty());
     }
@@ -120,12 +124,12 @@ class UkehiClientQueryTest
     {
         cluster.node(1).queryHandler = (node, id, bytes, offset, length) ->
             node.answer(id, QueryCode.REJECTED_TOO_STALE, 0, bytes, offset, 0);
-        assertEquals("what", read(Consistency.STALE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.STALE, UkehiClient.ANY_MEMBER));
         // Until another has a way to answer by, it is asked again.
         final int before = cluster.node(1).queries.size();
         for (int i = 0; i < 5; i++)
         {
-            assertEquals("what", read(Consistency.STALE, UkehiClient.ANY_MEMBER));
+            assertEquals("what", read(Level.STALE, UkehiClient.ANY_MEMBER));
         }
         assertTrue(client.readMemberId() > 1);
         assertTrue(cluster.node(1).queries.size() <= before + 1);
@@ -139,11 +143,11 @@ class UkehiClientQueryTest
         cluster.node(1).queryHandler = (node, id, bytes, offset, length) -> {};
         for (int i = 0; i < 3; i++)
         {
-            assertEquals("what", read(Consistency.STALE, UkehiClient.ANY_MEMBER));
+            assertEquals("what", read(Level.STALE, UkehiClient.ANY_MEMBER));
         }
         final FakeNode.QueryHandler answering = cluster.node(2).queryHandler;
         cluster.node(2).queryHandler = (node, id, bytes, offset, length) -> node.queryHandler = answering;
-        assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
         assertEquals(2, cluster.node(2).queries.size());
     }
 
@@ -162,7 +166,7 @@ class UkehiClientQueryTest
             int count = 0;
             do
             {
-                assertEquals("what", read(Consistency.STALE, UkehiClient.ANY_MEMBER));
+                assertEquals("what", read(Level.STALE, UkehiClient.ANY_MEMBER));
                 assertTrue(++count < 100, "member " + empty + " is asked again and again");
             }
             while (0 == client.readIndex());
@@ -172,11 +176,11 @@ class UkehiClientQueryTest
     @Test
     void shouldFollowTheLeaderWhenItHasMoved()
     {
-        read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER);
+        read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER);
         cluster.lead(3, 5);
         cluster.node(2).queryHandler = (node, id, bytes, offset, length) ->
             node.answer(id, QueryCode.REJECTED_NOT_LEADER, 0, bytes, offset, 0);
-        assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
         assertEquals(3, client.readMemberId());
     }
 
@@ -185,8 +189,8 @@ class UkehiClientQueryTest
     {
         client = UkehiClient.openForQueries(cluster.context());
         cluster.clients.add(client);
-        assertEquals("what", read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
-        assertEquals("what", read(Consistency.STALE, 3));
+        assertEquals("what", read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.STALE, 3));
         assertEquals(2, client.leaderId());
         assertEquals(1, cluster.node(2).openCount, "of the other client");
         assertEquals(4, client.request(query, 0, 4, reply));
@@ -202,7 +206,7 @@ class UkehiClientQueryTest
         }
         client = UkehiClient.openForQueries(cluster.context().endpoints(cluster.endpoint(3)));
         cluster.clients.add(client);
-        assertEquals("what", read(Consistency.STALE, UkehiClient.ANY_MEMBER));
+        assertEquals("what", read(Level.STALE, UkehiClient.ANY_MEMBER));
         assertEquals(3, client.readMemberId());
     }
 
@@ -211,8 +215,8 @@ class UkehiClientQueryTest
     {
         cluster.node(2).queryHandler = (node, id, bytes, offset, length) ->
             node.answer(id, QueryCode.REJECTED_UNSUPPORTED, 0, bytes, offset, 0);
-        assertEquals(QueryCode.REJECTED_UNSUPPORTED, assertThrows(QueryRejectedException.class,
-            () -> read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER)).code());
+        assertEquals(QueryOutcome.UNSUPPORTED, assertThrows(QueryRejectedException.class,
+            () -> read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER)).outcome());
     }
 
     @Test
@@ -222,8 +226,8 @@ class UkehiClientQueryTest
         cluster.node(2).queryHandler = (node, id, bytes, offset, length) ->
             node.answer(id, QueryCode.REJECTED_STATES_DIFFER, 0, bytes, offset, 0);
         final QueryRejectedException thrown = assertThrows(
-            QueryRejectedException.class, () -> read(Consistency.LINEARIZABLE, UkehiClient.ANY_MEMBER));
-        assertEquals(QueryCode.REJECTED_STATES_DIFFER, thrown.code());
+            QueryRejectedException.class, () -> read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER));
+        assertEquals(QueryOutcome.STATES_DIFFER, thrown.outcome());
         assertTrue(thrown.getMessage().contains("members have different states"), thrown::getMessage);
     }
 
@@ -231,7 +235,7 @@ class UkehiClientQueryTest
     void shouldTellTheListenerOfEveryQueryOnce()
     {
         final long[] told = new long[3];
-        final long first = client.offerQuery(Consistency.LINEARIZABLE, 0, 0, query, 0, 4);
+        final long first = client.offerQuery(ReadConsistency.LINEARIZABLE, 0, query, 0, 4);
         assertTrue(first > 0);
         while (0 == told[0])
         {
@@ -243,7 +247,7 @@ class UkehiClientQueryTest
             });
         }
         cluster.node(2).isSilent = true;
-        assertTrue(client.offerQuery(Consistency.LINEARIZABLE, 0, 0, query, 0, 4) > first);
+        assertTrue(client.offerQuery(ReadConsistency.LINEARIZABLE, 0, query, 0, 4) > first);
         while (0 == told[1])
         {
             poll((id, code, memberId, index, buffer, offset, length) ->

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.ReplyCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -69,17 +70,17 @@ class UkehiClientRequestTest extends FakeClusterTest
         try (UkehiClient client = UkehiClient.open(cluster.context()))
         {
             cluster.node(2).identity = 0xABC;
-            final MemberStatus status = client.status(2, SECONDS.toNanos(5));
+            final MemberStatus status = client.status(2, Duration.ofSeconds(5));
             assertEquals(
                 new MemberStatus(2, -1, NodeRole.FOLLOWER, 9, 1, 9, 8, 7, 6, 5, 4, 3, 11,
                     new MemberSnapshots(12, 13, 14, 15, MemberSnapshots.NONE), 2, 0xABC), status);
             cluster.node(1).lead(10);
-            final ClusterStatus all = client.clusterStatus(MILLISECONDS.toNanos(500));
+            final ClusterStatus all = client.clusterStatus(Duration.ofMillis(500));
             assertEquals(List.of(3), all.silent());
             assertEquals(2, all.members().size());
             assertEquals(1, all.leaderId());
-            assertThrows(ClientTimeoutException.class, () -> client.status(3, MILLISECONDS.toNanos(50)));
-            assertThrows(IllegalArgumentException.class, () -> client.status(4, 1));
+            assertThrows(ClientTimeoutException.class, () -> client.status(3, Duration.ofMillis(50)));
+            assertThrows(IllegalArgumentException.class, () -> client.status(4, Duration.ofNanos(1)));
         }
     }
 
@@ -90,7 +91,7 @@ class UkehiClientRequestTest extends FakeClusterTest
         cluster.node(2).statusesToReplace = 1;
         try (UkehiClient client = UkehiClient.open(cluster.context()))
         {
-            assertEquals(List.of(), client.clusterStatus(SECONDS.toNanos(5)).silent());
+            assertEquals(List.of(), client.clusterStatus(Duration.ofSeconds(5)).silent());
         }
     }
 
@@ -168,7 +169,7 @@ class UkehiClientRequestTest extends FakeClusterTest
         final long id = offer(client);
         assertThrows(IllegalStateException.class,
             () -> client.request(buffer, 0, 9, new ExpandableArrayBuffer(16)));
-        assertThrows(IllegalStateException.class, () -> client.status(1, 1));
+        assertThrows(IllegalStateException.class, () -> client.status(1, Duration.ofNanos(1)));
         assertEquals(9, client.request(buffer, 0, 9, new ExpandableArrayBuffer(16), ends));
         assertEquals(Outcome.COMMITTED, ends.of(id).outcome());
     }

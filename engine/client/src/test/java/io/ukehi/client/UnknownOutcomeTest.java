@@ -1,13 +1,14 @@
 package io.ukehi.client;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.Consistency;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
+import java.time.Duration;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
@@ -61,21 +62,21 @@ final class UnknownOutcomeTest
         return id;
     }
 
-    private boolean mayRead(final Consistency consistency)
+    private boolean mayRead(final Level level)
     {
-        return client.offerQuery(consistency, Long.MAX_VALUE, 2, buffer, 0, 8) > 0;
+        return client.offerQuery(new ReadConsistency(level, Long.MAX_VALUE), 2, buffer, 0, 8) > 0;
     }
 
     @Test
     void shouldKeepItsSessionAndHoldBackReadsUntilTheReplyComes()
     {
         final long id = timeOut();
-        cluster.await(client, ends, "a stale read", () -> mayRead(Consistency.STALE));
-        assertFalse(mayRead(Consistency.LINEARIZABLE) || mayRead(Consistency.LEASE) || mayRead(Consistency.FOLLOWER));
+        cluster.await(client, ends, "a stale read", () -> mayRead(Level.STALE));
+        assertFalse(mayRead(Level.LINEARIZABLE) || mayRead(Level.LEASE) || mayRead(Level.FOLLOWER));
         assertTrue(client.offer(buffer, 0, 8) < 0);
 
         leader.handler = FakeNode.ECHO;
-        cluster.await(client, ends, "a linearizable read", () -> mayRead(Consistency.LINEARIZABLE));
+        cluster.await(client, ends, "a linearizable read", () -> mayRead(Level.LINEARIZABLE));
         assertEquals(Outcome.UNKNOWN, ends.of(id).outcome());
         assertEquals(sessionId, client.sessionId());
         assertEquals(0, leader.closeCount);
@@ -90,10 +91,10 @@ final class UnknownOutcomeTest
         // This leader keeps the session, as one does that cannot commit.
         cluster.await(client, ends, "a second Close", () -> leader.closeCount > 1);
         assertEquals(0, client.sessionId());
-        assertFalse(mayRead(Consistency.LINEARIZABLE));
+        assertFalse(mayRead(Level.LINEARIZABLE));
 
         leader.hasEndedSession = true;
-        cluster.await(client, ends, "a linearizable read", () -> mayRead(Consistency.LINEARIZABLE));
+        cluster.await(client, ends, "a linearizable read", () -> mayRead(Level.LINEARIZABLE));
         assertEquals(1, client.stats().sessionsLost());
     }
 
@@ -101,8 +102,9 @@ final class UnknownOutcomeTest
     void shouldSayWhyAReadTimesOut()
     {
         timeOut();
-        final String message = assertThrows(ClientTimeoutException.class, () -> client.read(Consistency.LINEARIZABLE, 0,
-            0, buffer, 0, 8, new ExpandableArrayBuffer(), null, MILLISECONDS.toNanos(50))).getMessage();
+        final String message = assertThrows(ClientTimeoutException.class, () -> client.read(
+            ReadConsistency.LINEARIZABLE, 0, buffer, 0, 8, new ExpandableArrayBuffer(), null, Duration.ofMillis(50)))
+            .getMessage();
         assertTrue(message.contains("an earlier command has an unknown outcome"), message);
         assertEquals(List.of(), leader.queries);
     }

@@ -304,7 +304,7 @@ final class ServedNode implements ServedMember
         try
         {
             final AdminResult result = answer.get(ADMIN_TIMEOUT_NS, TimeUnit.NANOSECONDS);
-            final String code = result.code().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            final String code = result.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' ');
             return new Outcome(result.isSuccess(), result.text().isEmpty() ? code : code + ": " + result.text());
         }
         catch (final TimeoutException ignore)

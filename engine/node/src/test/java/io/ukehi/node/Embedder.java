@@ -6,9 +6,9 @@ import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.raft.MemberState;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -140,7 +140,7 @@ final class Embedder implements StateMachine, AutoCloseable
 
     private void invoke(final UkehiNode invoked)
     {
-        while (NodeRole.STOPPED != invoked.role())
+        while (MemberState.STOPPED != invoked.state())
         {
             invoked.invoke();
             isInterruptSeen |= Thread.interrupted();
@@ -181,14 +181,14 @@ final class Embedder implements StateMachine, AutoCloseable
     void live() throws Exception
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
-        Await.await(() -> NodeRole.LEADER == node.role() || null != node.failure());
+        Await.await(() -> MemberState.LEADER == node.state() || null != node.failure());
         isErrorWanted = true;
         node.offer(command, 0, 8);
         // What hangs on a future runs on this thread if the future is done already: so the first command waits.
         attached = new CountDownLatch(1);
         final CompletableFuture<?> first = node.submit(command, 0, 8).thenRun(() -> at(Place.COMMAND_FUTURE));
         final CompletableFuture<?> second =
-            node.query(Consistency.LINEARIZABLE, 0, command, 0, 8).thenRun(() -> at(Place.QUERY_FUTURE));
+            node.query(ReadConsistency.LINEARIZABLE, command, 0, 8).thenRun(() -> at(Place.QUERY_FUTURE));
         final CompletableFuture<?> third = node.members().thenRun(() -> at(Place.ADMIN_FUTURE));
         attached.countDown();
         for (final CompletableFuture<?> future : List.of(first, second, third))

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.node.Embedder.Act;
 import io.ukehi.node.Embedder.Place;
+import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.StateMachineException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ class EmbedderTest
                 Await.await(() -> place.isInLaunch() ? isInterruptKept : embedder.isInterruptSeen());
             }
             embedder.node().close();
-            assertEquals(NodeRole.STOPPED, embedder.node().role());
+            assertEquals(MemberState.STOPPED, embedder.node().state());
             assertFalse(Files.exists(Embedder.aeronDirectory(directory)));
         }
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvCommand;
@@ -18,6 +17,7 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.push.Position;
+import io.ukehi.raft.MemberState;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -208,7 +208,7 @@ class BackupCommandTest
         assertEquals(0, run("restore", file, "--members", members(6), "--directory", directory.toString()));
         final UkehiNode node = launch(1, members(6), directory.resolve("node-1"), new KvStateMachine());
         await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) > 1 &&
-            node.counter(NodeCounters.Kind.TIMER_LIMIT) > 0 && NodeRole.RECOVERING != node.role());
+            node.counter(NodeCounters.Kind.TIMER_LIMIT) > 0 && MemberState.RECOVERING != node.state());
         assertEquals(limit, node.counter(NodeCounters.Kind.TIMER_LIMIT));
     }
 

@@ -12,6 +12,7 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HttpStatusTest
 {
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @TempDir
     private Path directory;
@@ -49,7 +50,7 @@ class HttpStatusTest
 
     private static HttpStatus.Answer ask(final ClientContext context)
     {
-        return HttpStatus.ask(context, new ClusterOptions().local(), false, TIMEOUT_NS).getFirst();
+        return HttpStatus.ask(context, new ClusterOptions().local(), false, TIMEOUT.toNanos()).getFirst();
     }
 
     @Test
@@ -60,7 +61,7 @@ class HttpStatusTest
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
             assertNotNull(node);
-            assertEquals(HttpStatus.object(asking.status(1, TIMEOUT_NS)), HttpStatus.object(ask(client).status()));
+            assertEquals(HttpStatus.object(asking.status(1, TIMEOUT)), HttpStatus.object(ask(client).status()));
             assertNull(ask(new ClientContext().endpoints("2=localhost:" + ports[1])));
             assertNull(ask(new ClientContext().endpoints("1=ipc")));
             assertNull(ask(client.clusterId(2)));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
@@ -15,6 +14,7 @@ import io.ukehi.kv.KvLock;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,7 @@ class LockCommandTest
             .segmentLength(2 * 1024 * 1024)
             .dataDirectoryName(directory.resolve("node").toString())
             .stateMachine(new KvStateMachine()));
-        while (NodeRole.LEADER != node.role())
+        while (MemberState.LEADER != node.state())
         {
             Thread.onSpinWait();
         }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -148,7 +149,7 @@ final class MemberProcesses implements AutoCloseable
         final ClusterStatus[] last = new ClusterStatus[1];
         final boolean isEqual = await(() ->
         {
-            last[0] = client.clusterStatus(TimeUnit.SECONDS.toNanos(2));
+            last[0] = client.clusterStatus(Duration.ofSeconds(2));
             return last[0].silent().isEmpty() && 1 == last[0].members().stream()
                 .map(member -> member.appliedIndex() + " " + member.stateDigest()).distinct().count();
         });
@@ -163,7 +164,7 @@ final class MemberProcesses implements AutoCloseable
         final int[] leader = new int[1];
         await(() ->
         {
-            final ClusterStatus status = client.clusterStatus(TimeUnit.SECONDS.toNanos(2));
+            final ClusterStatus status = client.clusterStatus(Duration.ofSeconds(2));
             leader[0] = status.leaderId();
             return leader[0] > 0 && status.members().stream().mapToInt(MemberStatus::nodeId)
                 .anyMatch(id -> id == leader[0]);

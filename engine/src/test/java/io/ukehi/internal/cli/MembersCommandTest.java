@@ -3,11 +3,11 @@ package io.ukehi.internal.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,7 @@ class MembersCommandTest
     {
         try (UkehiNode first = launch(1); UkehiNode second = launch(2))
         {
-            while (NodeRole.LEADER != first.role())
+            while (MemberState.LEADER != first.state())
             {
                 Thread.onSpinWait();
             }
@@ -95,7 +95,7 @@ class MembersCommandTest
 
             endpoints += ",2=localhost:" + ports[3];
             assertEquals(0, run("members", "remove", "1"), printed);
-            while (NodeRole.LEADER != second.role())
+            while (MemberState.LEADER != second.state())
             {
                 Thread.onSpinWait();
             }

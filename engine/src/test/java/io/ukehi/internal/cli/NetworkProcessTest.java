@@ -7,12 +7,13 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.trial.ChaosNetwork;
 import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.log.Durability;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,7 @@ class NetworkProcessTest
     /** Of the default settings. */
     private static final int ELECTION_TIMEOUT_MS = 300;
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(10 * ELECTION_TIMEOUT_MS);
-    private static final long STATUS_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
     @TempDir
     private Path directory;
@@ -103,13 +104,13 @@ class NetworkProcessTest
     private static void awaitTrust(final UkehiClient client, final int size)
     {
         final long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        ClusterStatus status = client.clusterStatus(STATUS_NS);
+        ClusterStatus status = client.clusterStatus(STATUS_TIMEOUT);
         while (size != status.members().stream().filter(
             member -> 0 == member.doubtfulTo()).count())
         {
             final ClusterStatus last = status;
             assertTrue(System.nanoTime() - untilNs < 0, () -> "in doubt for long: " + last);
-            status = client.clusterStatus(STATUS_NS);
+            status = client.clusterStatus(STATUS_TIMEOUT);
         }
     }
 
@@ -120,10 +121,10 @@ class NetworkProcessTest
         while (true)
         {
             MemberStatus leader = null;
-            final ClusterStatus status = client.clusterStatus(STATUS_NS);
+            final ClusterStatus status = client.clusterStatus(STATUS_TIMEOUT);
             for (final MemberStatus member : status.members())
             {
-                if (NodeRole.LEADER == member.role() && member.term() >= atLeastTerm &&
+                if (MemberState.LEADER == member.state() && member.term() >= atLeastTerm &&
                     (null == leader || leader.term() < member.term()))
                 {
                     leader = member;

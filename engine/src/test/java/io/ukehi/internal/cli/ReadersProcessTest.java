@@ -20,6 +20,7 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
@@ -96,7 +97,7 @@ class ReadersProcessTest
                     try (LogSubscriber subscriber = LogSubscriber.from(context, Position.parse(stored)))
                     {
                         position = subscriber::position;
-                        live(runId, () -> subscriber.poll(this, 1_000_000));
+                        live(runId, () -> subscriber.poll(this, Duration.ofMillis(1)));
                     }
                     continue;
                 }

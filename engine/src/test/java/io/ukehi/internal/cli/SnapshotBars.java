@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -175,7 +176,7 @@ final class SnapshotBars
             final long keys = mib * MIB / FILL_LENGTH;
             bench.fill(keys, keys, FILL_LENGTH);
             final int id = bench.followerOtherThan(0);
-            bench.client().takeSnapshot(id, TimeUnit.SECONDS.toNanos(10));
+            bench.client().takeSnapshot(id, Duration.ofSeconds(10));
             SnapshotWorkbench.await(
                 120, "a snapshot", () -> bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
             final long snapshotIndex = bench.counter(id, NodeCounters.Kind.SNAPSHOT_INDEX);
@@ -363,7 +364,7 @@ final class SnapshotBars
                     bench.connect();
                 }
                 default -> bench.client().transferLeadership(
-                    SnapshotWorkbench.SIZE * 2 - away - leader, TimeUnit.SECONDS.toNanos(20));
+                    SnapshotWorkbench.SIZE * 2 - away - leader, Duration.ofSeconds(20));
             }
         }
         SnapshotWorkbench.await(60 + mib / 4, "the snapshot is there", () ->

@@ -9,7 +9,6 @@ import io.ukehi.client.MemberStatus;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.cli.trial.ChaosNetwork;
 import io.ukehi.internal.cli.trial.DemoLoad;
@@ -17,12 +16,14 @@ import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.log.Durability;
 import io.ukehi.node.NodeCounters;
+import io.ukehi.raft.AdminOutcome;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -43,7 +44,7 @@ import org.agrona.concurrent.status.CountersReader;
  */
 final class SnapshotWorkbench implements AutoCloseable
 {
-    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     static final int SIZE = 3;
     private static final int MAX_LENGTH = 64 * 1024;
     private static final int MAX_OUTSTANDING = 512;
@@ -162,13 +163,13 @@ final class SnapshotWorkbench implements AutoCloseable
     {
         for (int id = 1; id <= SIZE; id++)
         {
-            final long wantedIndex = client.status(id, TIMEOUT_NS).appliedIndex();
-            final AdminCode code = client.takeSnapshot(id, TIMEOUT_NS);
-            if (AdminCode.STARTED != code)
+            final long wantedIndex = client.status(id, TIMEOUT).appliedIndex();
+            final AdminOutcome code = client.takeSnapshot(id, TIMEOUT);
+            if (AdminOutcome.STARTED != code)
             {
                 throw new IllegalStateException("member " + id + " takes no snapshot: " + code);
             }
-            while (client.status(id, TIMEOUT_NS).snapshots().index() < wantedIndex)
+            while (client.status(id, TIMEOUT).snapshots().index() < wantedIndex)
             {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
@@ -260,7 +261,7 @@ final class SnapshotWorkbench implements AutoCloseable
 
     MemberStatus status(final int id)
     {
-        return client.status(id, TimeUnit.SECONDS.toNanos(5));
+        return client.status(id, Duration.ofSeconds(5));
     }
 
     /** Waits for something. */

@@ -6,18 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,7 +106,7 @@ class StaleReadTest
         try (UkehiClient client = UkehiClient.openForQueries(
             new ClientContext().embeddedDriver(true).endpoints(endpoint(id))))
         {
-            return client.status(id, TimeUnit.SECONDS.toNanos(20));
+            return client.status(id, Duration.ofSeconds(20));
         }
     }
 
@@ -153,7 +153,7 @@ class StaleReadTest
 
             nodes[0].close();
             nodes[1].close();
-            while (NodeRole.LEADER == nodes[2].role() || nodes[2].leaderId() > 0)
+            while (MemberState.LEADER == nodes[2].state() || nodes[2].leaderId() > 0)
             {
                 Thread.sleep(10);
             }

@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client of the key-value store with typed calls that wait for their result. Writes are commands in the replicated
- * log. Reads are queries without log entries. By default ({@link #consistency(Consistency, long)}) they see every write
+ * log. Reads are queries without log entries. By default ({@link #consistency(ReadConsistency)}) they see every write
  * that ended before they began.
  * <p>
  * Keys and values are bytes; those given as strings are UTF-8. All calls throw what {@link

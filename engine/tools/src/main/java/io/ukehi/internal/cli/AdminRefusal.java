@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.raft.AdminOutcome;
 
 /** Why a member did not do what an operator asked for, and what can be done. */
 final class AdminRefusal
@@ -9,7 +10,7 @@ final class AdminRefusal
     {
     }
 
-    static String explain(final AdminCode code)
+    static String explain(final AdminOutcome code)
     {
         return switch (code)
         {
@@ -23,6 +24,7 @@ final class AdminRefusal
             case NOT_CAUGHT_UP -> "the new voter did not catch up in time, and stays a learner: try again";
             case STOPPED -> "the member stopped before the outcome was known: see \"ukehi members\"";
             case INVALID -> "that cannot be";
+            case UNKNOWN -> "refused: " + AdminCode.NULL_VAL;
             default -> "refused: " + code;
         };
     }

@@ -2,7 +2,6 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
@@ -10,6 +9,7 @@ import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.node.NodeContext;
+import io.ukehi.raft.MemberState;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,8 +148,8 @@ final class BackupCommand extends ClusterCommand
         final List<HttpStatus.Answer> answers = ask(group).stream()
             .filter(member -> null != member && group.groupId() == member.groupId())
             .sorted(Comparator
-                .comparing((HttpStatus.Answer member) -> NodeRole.FOLLOWER != member.status().role())
-                .thenComparing(member -> NodeRole.LEADER != member.status().role())
+                .comparing((HttpStatus.Answer member) -> MemberState.FOLLOWER != member.status().state())
+                .thenComparing(member -> MemberState.LEADER != member.status().state())
                 .thenComparing(member -> -member.status().appliedIndex()))
             .toList();
         if (answers.isEmpty())

@@ -9,7 +9,6 @@ import io.ukehi.check.LinearizabilityChecker;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.trial.ChaosClient;
 import io.ukehi.internal.cli.trial.ChaosFaults;
@@ -23,6 +22,7 @@ import io.ukehi.internal.cli.trial.TrialCluster;
 import io.ukehi.internal.settings.TimeText;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
+import io.ukehi.raft.ReadConsistency;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -373,11 +373,10 @@ final class ChaosCommand implements Callable<Integer>
                 history.count(kind, History.REJECTED), history.count(kind, History.UNKNOWN));
         }
         System.out.print("gets answered:");
-        for (final Consistency consistency : new Consistency[]{
-            Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER, Consistency.STALE})
+        for (final ReadConsistency.Level consistency : ReadConsistency.Level.values())
         {
             System.out.printf(" %d %s,",
-                clients.stream().mapToLong(client -> client.readCounts[consistency.value()]).sum(),
+                clients.stream().mapToLong(client -> client.readCounts[consistency.ordinal()]).sum(),
                 consistency.name().toLowerCase(Locale.ROOT));
         }
         System.out.printf(" %d through the log%n", clients.stream().mapToLong(client -> client.logReadCount).sum());

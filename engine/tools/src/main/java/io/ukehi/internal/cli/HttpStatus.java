@@ -9,6 +9,7 @@ import io.ukehi.internal.cli.common.LocalMember;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.raft.MemberState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ final class HttpStatus
         final MemberSnapshots snapshots = member.snapshots();
         return Output.object(
             "memberId", member.nodeId(), "clusterIdentity", Output.hex(member.identity()),
-            "role", member.role().name().toLowerCase(Locale.ROOT), "term", member.term(),
+            "role", roleOf(member), "term", member.term(),
             "leaderId", member.leaderId(), "firstIndex", member.firstIndex(), "lastIndex", member.lastIndex(),
             "durableIndex", member.durableIndex(), "commitIndex", member.commitIndex(),
             "appliedIndex", member.appliedIndex(), "electionCount", member.electionCount(),
@@ -144,6 +145,13 @@ final class HttpStatus
             "snapshotTakenBytes", snapshots.takenBytes(), "snapshotLoadedPercent", snapshots.loadedPercent(),
             "stateDigest", Output.hex(member.stateDigest()), "stateSize", member.stateSize(),
             "stateLimit", member.stateLimit());
+    }
+
+    /** The member's state as it is printed: the word of the protocol, also for a state of a later version. */
+    static String roleOf(final MemberStatus member)
+    {
+        final MemberState state = member.state();
+        return (MemberState.UNKNOWN == state ? NodeRole.NULL_VAL.name() : state.name()).toLowerCase(Locale.ROOT);
     }
 
     /** The endpoint's JSON. Throws a RuntimeException for anything else. */

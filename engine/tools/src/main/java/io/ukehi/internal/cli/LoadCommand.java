@@ -15,6 +15,7 @@ import io.ukehi.internal.cli.load.LoadKeys;
 import io.ukehi.internal.cli.load.LoadReportCommand;
 import io.ukehi.internal.cli.load.LoadRun;
 import io.ukehi.kv.KvClient;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.tap.LogSubscriber;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -131,7 +132,7 @@ final class LoadCommand implements Callable<Integer>
             final int group = clients.size();
             final UkehiClient client = UkehiClient.connect(LoadClient.configure(context));
             clients.add(client);
-            final MemberStatus leader = client.status(client.leaderId(), cluster.timeoutNs());
+            final MemberStatus leader = client.status(client.leaderId(), cluster.timeout());
             leaders.add(leader);
             if (isStore)
             {
@@ -223,7 +224,7 @@ final class LoadCommand implements Callable<Integer>
             {
                 ofGroup.fill(clients.get(group), cluster.timeoutNs(), stop::isAsked);
             }
-            load.read(reads);
+            load.read(ReadConsistency.Level.valueOf(reads.name()));
         }
         else if (Measure.WATCHES == measure)
         {

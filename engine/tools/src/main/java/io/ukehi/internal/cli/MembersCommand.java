@@ -12,11 +12,11 @@ import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.offline.ReaddressCommand;
 import io.ukehi.internal.settings.NodeAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +44,7 @@ final class MembersCommand extends ClusterCommand
     {
         try (UkehiClient client = UkehiClient.connect(cluster.context()))
         {
-            final List<ClusterMember> members = client.members(cluster.timeoutNs());
+            final List<ClusterMember> members = client.members(cluster.timeout());
             if (output.isJson())
             {
                 output.printObject("members", members.stream().map(MembersCommand::object).toList());
@@ -82,7 +82,7 @@ final class MembersCommand extends ClusterCommand
                 output.print(done, "done", done);
                 return 0;
             }
-            throw new IllegalStateException(AdminRefusal.explain(answer.code()) +
+            throw new IllegalStateException(AdminRefusal.explain(answer.outcome()) +
                 (answer.text().isEmpty() ? "" : ": " + answer.text()));
         }
     }
@@ -90,17 +90,17 @@ final class MembersCommand extends ClusterCommand
     /**
      * Repeats the request for a new voter for as long as that gets further. The leader goes on between the requests.
      *
-     * @param request takes a timeout in nanoseconds.
+     * @param request takes a timeout.
      */
     private static AdminAnswer catchUp(
-        final UkehiClient client, final long timeoutNs, final int id, final LongFunction<AdminAnswer> request)
+        final UkehiClient client, final Duration timeout, final int id, final Function<Duration, AdminAnswer> request)
     {
-        final Progress progress = new Progress(timeoutNs);
+        final Progress progress = new Progress(timeout.toNanos());
         while (true)
         {
             try
             {
-                return request.apply(Math.min(timeoutNs, Progress.INTERVAL_NS));
+                return request.apply(timeout.compareTo(Progress.INTERVAL) < 0 ? timeout : Progress.INTERVAL);
             }
             catch (final ClientTimeoutException ex)
             {
@@ -119,7 +119,7 @@ final class MembersCommand extends ClusterCommand
     {
         try
         {
-            for (final ClusterMember member : client.members(Progress.INTERVAL_NS))
+            for (final ClusterMember member : client.members(Progress.INTERVAL))
             {
                 if (id == member.id() && "learner".equals(member.state()) && "heard".equals(member.contact()))
                 {
@@ -139,14 +139,14 @@ final class MembersCommand extends ClusterCommand
 
     private static String catchingUp(final UkehiClient client, final int id)
     {
-        final MemberStatus leader = client.status(client.leaderId(), Progress.INTERVAL_NS);
+        final MemberStatus leader = client.status(client.leaderId(), Progress.INTERVAL);
         if (MemberSnapshots.NONE != leader.snapshots().sentPercent())
         {
             return "has " + leader.snapshots().sentPercent() + " % of a snapshot";
         }
         try
         {
-            return "has " + client.status(id, Progress.INTERVAL_NS).lastIndex() + " of " + leader.lastIndex() +
+            return "has " + client.status(id, Progress.INTERVAL).lastIndex() + " of " + leader.lastIndex() +
                 " entries";
         }
         catch (final ClientTimeoutException ignore)
@@ -182,8 +182,8 @@ final class MembersCommand extends ClusterCommand
 
         private AdminAnswer add(final UkehiClient client)
         {
-            final AdminAnswer answer = isLearner ? client.addLearner(member, cluster.timeoutNs()) :
-                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.addMember(member, ns));
+            final AdminAnswer answer = isLearner ? client.addLearner(member, cluster.timeout()) :
+                catchUp(client, cluster.timeout(), idOf(member), turn -> client.addMember(member, turn));
             if (answer.isSuccess())
             {
                 System.err.println("A member whose settings name only itself, without ukehi.joining, could begin a " +
@@ -196,7 +196,7 @@ final class MembersCommand extends ClusterCommand
         {
             try
             {
-                return client.members(cluster.timeoutNs()).stream().map(known -> known.id() + "=" + known.endpoint())
+                return client.members(cluster.timeout()).stream().map(known -> known.id() + "=" + known.endpoint())
                     .collect(Collectors.joining(","));
             }
             catch (final UkehiClientException ex)
@@ -220,7 +220,7 @@ final class MembersCommand extends ClusterCommand
         public Integer call()
         {
             return change(cluster, output, "member " + id + " is removed",
-                client -> client.removeMember(id, cluster.timeoutNs()));
+                client -> client.removeMember(id, cluster.timeout()));
         }
     }
 
@@ -240,7 +240,7 @@ final class MembersCommand extends ClusterCommand
         public Integer call()
         {
             return change(cluster, output, member + " has replaced member " + id, client ->
-                catchUp(client, cluster.timeoutNs(), idOf(member), ns -> client.replaceMember(id, member, ns)));
+                catchUp(client, cluster.timeout(), idOf(member), turn -> client.replaceMember(id, member, turn)));
         }
     }
 
@@ -257,7 +257,7 @@ final class MembersCommand extends ClusterCommand
         public Integer call()
         {
             return change(cluster, output, "member " + id + " votes",
-                client -> catchUp(client, cluster.timeoutNs(), id, ns -> client.promote(id, ns)));
+                client -> catchUp(client, cluster.timeout(), id, turn -> client.promote(id, turn)));
         }
     }
 }

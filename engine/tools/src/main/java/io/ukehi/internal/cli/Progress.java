@@ -1,7 +1,7 @@
 package io.ukehi.internal.cli;
 
 import java.io.PrintStream;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -11,7 +11,7 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 final class Progress
 {
-    static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final long patienceNs;
     private final NanoClock clock;
@@ -42,7 +42,7 @@ final class Progress
         {
             state = newState;
             changedNs = clock.nanoTime();
-            if (changedNs - printedNs >= INTERVAL_NS)
+            if (changedNs - printedNs >= INTERVAL.toNanos())
             {
                 printedNs = changedNs;
                 out.println(state);

@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli;
 
-import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.events.EventLine;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.raft.MemberState;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +18,7 @@ final class RoleReporter
 
     private final UkehiNode node;
     private final String name;
-    private NodeRole role = NodeRole.NULL_VAL;
+    private MemberState role = MemberState.UNKNOWN;
     private long term = -1;
     private int leaderId;
     private long progressNs = System.nanoTime();
@@ -43,9 +43,9 @@ final class RoleReporter
     {
         isSteady = false;
         final long nowNs = System.nanoTime();
-        final NodeRole newRole = node.role();
+        final MemberState newRole = node.state();
         final int newLeaderId = node.leaderId();
-        if (NodeRole.RECOVERING == newRole)
+        if (MemberState.RECOVERING == newRole)
         {
             leaderlessNs = nowNs;
             if (nowNs - progressNs > PROGRESS_INTERVAL_NS)
@@ -70,7 +70,7 @@ final class RoleReporter
         }
     }
 
-    private void reportLeader(final NodeRole newRole, final long newTerm, final int newLeaderId)
+    private void reportLeader(final MemberState newRole, final long newTerm, final int newLeaderId)
     {
         isSteady = newRole == role && newTerm == term && newLeaderId == leaderId;
         if (!isSteady)

@@ -3,8 +3,8 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.raft.AdminOutcome;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
@@ -37,14 +37,14 @@ final class SnapshotCommand extends ClusterCommand
 
     private void take(final UkehiClient client, final int member)
     {
-        final long wantedIndex = client.status(member, cluster.timeoutNs()).appliedIndex();
-        final AdminCode code = client.takeSnapshot(member, cluster.timeoutNs());
-        if (AdminCode.STARTED != code)
+        final long wantedIndex = client.status(member, cluster.timeout()).appliedIndex();
+        final AdminOutcome code = client.takeSnapshot(member, cluster.timeout());
+        if (AdminOutcome.STARTED != code)
         {
             throw new IllegalStateException("member " + member + " takes no snapshot: " + AdminRefusal.explain(code));
         }
         final Progress progress = new Progress(cluster.timeoutNs());
-        MemberStatus status = client.status(member, cluster.timeoutNs());
+        MemberStatus status = client.status(member, cluster.timeout());
         while (status.snapshots().index() < wantedIndex)
         {
             final long takenBytes = status.snapshots().takenBytes();
@@ -56,7 +56,7 @@ final class SnapshotCommand extends ClusterCommand
                     "snapshot is at index " + status.snapshots().index() + ", and it had applied " + wantedIndex);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
-            status = client.status(member, cluster.timeoutNs());
+            status = client.status(member, cluster.timeout());
         }
         output.print("member " + member + " has a snapshot at index " + status.snapshots().index(),
             "memberId", member, "snapshotIndex", status.snapshots().index());

@@ -73,7 +73,7 @@ final class StatusCommand extends ClusterCommand
             "elections", "errors", "clients");
         for (final MemberStatus member : status.members())
         {
-            System.out.printf(ROW, member.nodeId(), member.role().name().toLowerCase(Locale.ROOT), member.term(),
+            System.out.printf(ROW, member.nodeId(), HttpStatus.roleOf(member), member.term(),
                 member.lastIndex(), member.durableIndex(), member.commitIndex(), member.appliedIndex(),
                 member.snapshots().index(),
                 String.format("%016x", member.stateDigest()), member.electionCount(), member.errorCount(),

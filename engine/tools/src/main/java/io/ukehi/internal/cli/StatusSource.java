@@ -7,6 +7,7 @@ import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.client.ClusterIdentities;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +112,8 @@ final class StatusSource implements AutoCloseable
             return new Group(context.groupId(), new ClusterStatus(members, List.of()), notes, allowed);
         }
         clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
-        return new Group(context.groupId(), clients[index].clusterStatus(isSilent ? 0 : timeoutNs), notes, allowed);
+        final Duration timeout = isSilent ? Duration.ZERO : Duration.ofNanos(timeoutNs);
+        return new Group(context.groupId(), clients[index].clusterStatus(timeout), notes, allowed);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.raft.AdminOutcome;
 import picocli.CommandLine.Command;
 
 /** {@code ukehi stepdown}: makes the leader give up leadership. */
@@ -17,8 +17,8 @@ final class StepDownCommand extends ClusterCommand
         try (UkehiClient client = UkehiClient.connect(cluster.context()))
         {
             final int before = client.leaderId();
-            final AdminCode code = client.stepDown(cluster.timeoutNs());
-            if (AdminCode.STARTED != code)
+            final AdminOutcome code = client.stepDown(cluster.timeout());
+            if (AdminOutcome.STARTED != code)
             {
                 throw new IllegalStateException(AdminRefusal.explain(code));
             }

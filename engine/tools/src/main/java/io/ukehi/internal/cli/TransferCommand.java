@@ -1,8 +1,8 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.raft.AdminOutcome;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,7 +21,7 @@ final class TransferCommand extends ClusterCommand
         try (UkehiClient client = UkehiClient.connect(cluster.context()))
         {
             final int before = client.leaderId();
-            final AdminCode code = client.transferLeadership(target, cluster.timeoutNs());
+            final AdminOutcome code = client.transferLeadership(target, cluster.timeout());
             switch (code)
             {
                 case STARTED:

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.cli.load.EchoStateMachine;
 import io.ukehi.internal.cli.load.LoadClient;
 import io.ukehi.internal.cli.load.LoadGenerator;
@@ -20,6 +19,7 @@ import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiGroups;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -176,7 +176,7 @@ class LoadCommandTest
             new ClientContext().embeddedDriver(true).endpoints(endpoint).clusterId(EchoStateMachine.CLUSTER_ID)))
         {
             final LoadClient load = new LoadClient(client, null);
-            load.read(Consistency.LINEARIZABLE);
+            load.read(ReadConsistency.Level.LINEARIZABLE);
             final UnsafeBuffer query = new UnsafeBuffer(new byte[Long.BYTES]);
             assertEquals(LoadClient.MAX_READS,
                 IntStream.range(0, 1_000).filter(i -> load.offer(query, 0, Long.BYTES)).count());

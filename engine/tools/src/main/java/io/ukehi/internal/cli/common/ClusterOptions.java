@@ -8,6 +8,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.KeyRouter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
@@ -66,6 +67,11 @@ public final class ClusterOptions
     public void clusterId(final long id)
     {
         clusterId = id;
+    }
+
+    public Duration timeout()
+    {
+        return Duration.ofSeconds(timeoutSeconds);
     }
 
     public long timeoutNs()
@@ -178,7 +184,8 @@ public final class ClusterOptions
             final UkehiClient client = UkehiClient.openForQueries(isFirstGroup ? given().groupId(0) : given());
             try
             {
-                final int told = client.groupCount(isAmbiguous ? Math.min(TURN_NS, timeoutNs / 2) : timeoutNs);
+                final long waitNs = isAmbiguous ? Math.min(TURN_NS, timeoutNs / 2) : timeoutNs;
+                final int told = client.groupCount(Duration.ofNanos(waitNs));
                 onGroupCount(told);
                 // During an upgrade, the member that answers first must not decide in which group a key is.
                 if (0 == told && 1 == groupCount && null == groups && null == groupId && !isAmbiguous &&

@@ -3,11 +3,12 @@ package io.ukehi.internal.cli.kv;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.QueryRejectedException;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.settings.TimeText;
 import io.ukehi.kv.KvClient;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -60,16 +61,16 @@ public final class GetCommand extends ClusterCommand
     @Override
     public Integer call()
     {
-        final Consistency kind = parse();
-        final long maxLagNs = maxLagNs();
+        final Level kind = parse();
+        final ReadConsistency asked = new ReadConsistency(kind, maxLagNs());
         final byte[] keyBytes = StoreInput.key(key);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final boolean isAnyAgeGood = null == maxLag && Consistency.STALE == kind;
-            byte[] value = isAnyAgeGood ? getStale(store, keyBytes) : store.consistency(kind, maxLagNs).get(keyBytes);
+            final boolean isAnyAgeGood = null == maxLag && Level.STALE == kind;
+            byte[] value = isAnyAgeGood ? getStale(store, keyBytes) : store.consistency(asked).get(keyBytes);
             // A new member without a leader has no values. Each read asks the next connected member.
             final long deadlineNs = System.nanoTime() + MAX_LAG_DEFAULT_NS;
-            while (Consistency.STALE == kind && null == value && 0 == client.readIndex() &&
+            while (Level.STALE == kind && null == value && 0 == client.readIndex() &&
                 System.nanoTime() - deadlineNs < 0)
             {
                 LockSupport.parkNanos(ASK_AGAIN_NS);
@@ -119,8 +120,8 @@ public final class GetCommand extends ClusterCommand
     /** Keys expire by the leader's cluster time. This machine's clock may be wrong. */
     private long nowNs(final UkehiClient client)
     {
-        final int leaderId = client.status(client.readMemberId(), cluster.timeoutNs()).leaderId();
-        final long clusterTimeNs = leaderId > 0 ? client.status(leaderId, cluster.timeoutNs()).clusterTimeNs() : 0;
+        final int leaderId = client.status(client.readMemberId(), cluster.timeout()).leaderId();
+        final long clusterTimeNs = leaderId > 0 ? client.status(leaderId, cluster.timeout()).clusterTimeNs() : 0;
         if (0 != clusterTimeNs)
         {
             return clusterTimeNs;
@@ -142,7 +143,7 @@ public final class GetCommand extends ClusterCommand
     private byte[] getStale(final KvClient store, final byte[] keyBytes)
     {
         final long deadlineNs = System.nanoTime() + cluster.timeoutNs();
-        store.consistency(Consistency.STALE, MAX_LAG_DEFAULT_NS).readTimeoutNs(MAX_LAG_DEFAULT_NS);
+        store.consistency(new ReadConsistency(Level.STALE, MAX_LAG_DEFAULT_NS)).readTimeoutNs(MAX_LAG_DEFAULT_NS);
         while (true)
         {
             try
@@ -152,7 +153,7 @@ public final class GetCommand extends ClusterCommand
             catch (final QueryRejectedException ignore)
             {
                 System.err.println("ukehi: the age of this value is unknown, because there is no leader");
-                return store.consistency(Consistency.STALE, Long.MAX_VALUE).readTimeoutNs(0).get(keyBytes);
+                return store.consistency(ReadConsistency.ANY_AGE).readTimeoutNs(0).get(keyBytes);
             }
             catch (final ClientTimeoutException ex)
             {
@@ -165,14 +166,14 @@ public final class GetCommand extends ClusterCommand
         }
     }
 
-    private Consistency parse()
+    private Level parse()
     {
         return switch (consistency)
         {
-            case "linearizable" -> Consistency.LINEARIZABLE;
-            case "lease" -> Consistency.LEASE;
-            case "follower" -> Consistency.FOLLOWER;
-            case "stale" -> Consistency.STALE;
+            case "linearizable" -> Level.LINEARIZABLE;
+            case "lease" -> Level.LEASE;
+            case "follower" -> Level.FOLLOWER;
+            case "stale" -> Level.STALE;
             default -> throw new IllegalStateException(
                 "--consistency: there is no " + consistency + ", only linearizable, lease, follower and stale");
         };

@@ -7,7 +7,6 @@ import io.ukehi.client.Outcome;
 import io.ukehi.client.QueryListener;
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.transport.ClientFrontendConfig;
@@ -15,6 +14,7 @@ import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvWatch;
 import io.ukehi.kv.KvWatchListener;
+import io.ukehi.raft.ReadConsistency;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
@@ -50,7 +50,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     private final LongHashSet sessionIds = new LongHashSet();
     private EchoListener listener = EchoListener.NONE;
     /** Null for commands. */
-    private Consistency reads;
+    private ReadConsistency reads;
     private LogSubscriber subscriber;
     private KvWatch watch;
     private boolean isReplyEcho = true;
@@ -74,9 +74,9 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
     }
 
     /** Sends queries instead of commands. */
-    public void read(final Consistency consistency)
+    public void read(final ReadConsistency.Level level)
     {
-        reads = consistency;
+        reads = new ReadConsistency(level, MAX_LAG_NS);
     }
 
     /** A command has come back when the echo's message for it arrives. */
@@ -146,7 +146,7 @@ public final class LoadClient implements EchoClient, ReplyListener, QueryListene
         if (null != reads)
         {
             final long id = MAX_READS == readCount ? UkehiClient.BACK_PRESSURED :
-                client.offerQuery(reads, MAX_LAG_NS, UkehiClient.ANY_MEMBER, buffer, offset, length);
+                client.offerQuery(reads, UkehiClient.ANY_MEMBER, buffer, offset, length);
             readCount += id > 0 ? 1 : 0;
             return id;
         }

@@ -10,10 +10,11 @@ import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.QueryRejectedException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
-import io.ukehi.codecs.client.Consistency;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvReplyDecoder;
 import io.ukehi.kv.KvStatus;
+import io.ukehi.raft.ReadConsistency;
+import io.ukehi.raft.ReadConsistency.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,12 +31,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ChaosClient implements Runnable
 {
     private static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final Consistency[] FRESH = {Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.FOLLOWER};
+    private static final Level[] FRESH = {Level.LINEARIZABLE, Level.LEASE, Level.FOLLOWER};
 
     /** Its operations. Other threads read them and the counts after its thread has ended. */
     public final List<ChaosHistory.Row> rows = new ArrayList<>();
-    /** Reads answered, by the value of {@link Consistency}. */
-    public final long[] readCounts = new long[Consistency.values().length];
+    /** Reads answered, by the ordinal of {@link Level}. */
+    public final long[] readCounts = new long[Level.values().length];
     /** Reads answered that went through the log. */
     public long logReadCount;
     /** What ended it other than {@link #stop()}; null if nothing did. */
@@ -180,7 +181,7 @@ public final class ChaosClient implements Runnable
 
     private int query(final ChaosHistory.Row row, final int dice, final int length)
     {
-        Consistency consistency = Consistency.STALE;
+        Level consistency = Level.STALE;
         if (dice < 36)
         {
             consistency = FRESH[dice % FRESH.length];
@@ -190,8 +191,8 @@ public final class ChaosClient implements Runnable
             row.lagNs = 1 + (long)(random.nextDouble() * MAX_LAG_NS);
         }
         final int replyLength = client.read(
-            consistency, row.lagNs, UkehiClient.ANY_MEMBER, command, 0, length, reply);
-        readCounts[consistency.value()]++;
+            new ReadConsistency(consistency, row.lagNs), UkehiClient.ANY_MEMBER, command, 0, length, reply);
+        readCounts[consistency.ordinal()]++;
         row.index = client.readIndex();
         return replyLength;
     }

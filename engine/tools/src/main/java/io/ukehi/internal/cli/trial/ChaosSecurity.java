@@ -31,6 +31,7 @@ public final class ChaosSecurity
     /** Processes read their files every second, and take a change at the second look. */
     private static final long FILES_NS = TimeUnit.MILLISECONDS.toNanos(3000);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private interface Action
@@ -183,7 +184,7 @@ public final class ChaosSecurity
         while (true)
         {
             cluster.checkRunning();
-            final ClusterStatus status = observer.get().clusterStatus(5 * POLL_NS);
+            final ClusterStatus status = observer.get().clusterStatus(STATUS_TIMEOUT);
             final long waitedNs = System.nanoTime() - beganNs;
             if (waitedNs >= leastNs && status.silent().isEmpty() && status.leaderId() > 0)
             {

@@ -6,6 +6,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvEntry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -33,10 +34,10 @@ public record DemoVerifier(UkehiClient client)
     public ClusterStatus awaitEqual()
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-        ClusterStatus status = client.clusterStatus(TimeUnit.SECONDS.toNanos(2));
+        ClusterStatus status = client.clusterStatus(Duration.ofSeconds(2));
         while (!isEven(status) && System.nanoTime() - deadlineNs < 0)
         {
-            status = client.clusterStatus(TimeUnit.SECONDS.toNanos(2));
+            status = client.clusterStatus(Duration.ofSeconds(2));
         }
         return status;
     }
