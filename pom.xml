@@ -114,7 +114,13 @@
                     <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
                     <configuration>
                         <parameters>true</parameters>
-                        <compilerArgs><arg>-Xlint:all,-processing,-serial</arg><arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg><arg>-Werror</arg></compilerArgs>
+                        <compilerArgs>
+                            <arg>-Xlint:all,-processing,-serial</arg><arg>-Werror</arg>
+                            <!-- The Javadoc has only the API, so javac checks the comments of the internal classes. -->
+                            <arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg>
+                            <!-- A forked javac ends before the JVM's second compiler has paid for itself. -->
+                            <arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-XX:+UseSerialGC</arg><arg>-J-Xms256m</arg>
+                        </compilerArgs>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -152,6 +158,7 @@
                         <doclint>all,-missing</doclint>
                         <failOnWarnings>true</failOnWarnings>
                         <notimestamp>true</notimestamp>
+                        <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                         <!-- The jars are modules, the sources are not. -->
                         <legacyMode>true</legacyMode>
                         <!-- Where scripts look for the jar that runs, there is no other of nearly the same name. -->

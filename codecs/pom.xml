@@ -56,7 +56,18 @@
             <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-javadoc-plugin</artifactId>
+                <configuration>
+                    <!-- Only these enumerations are API. -->
+                    <sourceFileIncludes>
+                        <include>**/client/AdminCode.java</include><include>**/client/Consistency.java</include>
+                        <include>**/client/NodeRole.java</include><include>**/client/QueryCode.java</include>
+                        <include>**/client/ReplyCode.java</include>
+                    </sourceFileIncludes>
+                </configuration>
+            </plugin>
         </plugins>
     </build>
 </project>

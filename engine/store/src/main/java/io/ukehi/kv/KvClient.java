@@ -9,6 +9,7 @@ import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.push.Position;
 import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -17,9 +18,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A typed client of the key-value store. Its calls wait for their result. Writes are commands in the replicated log.
- * Reads are queries without log entries. By default ({@link #consistency(Consistency, long)}) they see every write that
- * ended before they began.
+ * A client of the key-value store with typed calls that wait for their result. Writes are commands in the replicated
+ * log. Reads are queries without log entries. By default ({@link #consistency(ReadConsistency)}) they see every write
+ * that ended before they began.
  * <p>
  * Keys and values are bytes; those given as strings are UTF-8. All calls throw what {@link
  * UkehiClient#request(DirectBuffer, int, int, org.agrona.MutableDirectBuffer)} throws: {@link
@@ -44,9 +45,8 @@ public final class KvClient
     private final UnsafeBuffer valueBuffer = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer otherBuffer = new UnsafeBuffer(0, 0);
     private final KvReplyDecoder reply = new KvReplyDecoder();
-    private Consistency consistency = Consistency.LINEARIZABLE;
-    private long maxLagNs;
-    private long readTimeoutNs;
+    private ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
+    private Duration readTimeout = Duration.ZERO;
     /** Whether a call waits for its reply. The client may send its command at any time until then. */
     private boolean isWaiting;
 
@@ -68,24 +68,19 @@ public final class KvClient
         this.others = others;
     }
 
-    /**
-     * Sets the consistency of reads; {@link Consistency#LINEARIZABLE} by default.
-     *
-     * @param readConsistency one of the four levels that {@link UkehiClient#offerQuery} explains.
-     * @param lagNs           the maximum age of the state in nanoseconds, for {@link Consistency#STALE}.
-     * @return this.
-     */
-    public synchronized KvClient consistency(final Consistency readConsistency, final long lagNs)
+    /** @deprecated Use {@link #consistency(ReadConsistency)}. */
+    @Deprecated(since = "0.4.0")
+    public KvClient consistency(final Consistency readConsistency, final long lagNs)
     {
-        consistency = readConsistency;
-        maxLagNs = lagNs;
-        return this;
+        return consistency(
+            new ReadConsistency(ReadConsistency.Level.valueOf(readConsistency.name()), Math.max(0, lagNs)));
     }
 
     /** Sets the consistency of reads; {@link ReadConsistency#LINEARIZABLE} by default. Returns this. */
-    public KvClient consistency(final ReadConsistency readConsistency)
+    public synchronized KvClient consistency(final ReadConsistency readConsistency)
     {
-        return consistency(Consistency.valueOf(readConsistency.level().name()), readConsistency.maxLagNs());
+        consistency = readConsistency;
+        return this;
     }
 
     /**
@@ -96,7 +91,7 @@ public final class KvClient
      */
     public synchronized KvClient readTimeoutNs(final long timeoutNs)
     {
-        readTimeoutNs = timeoutNs;
+        readTimeout = Duration.ofNanos(timeoutNs);
         return this;
     }
 
@@ -510,10 +505,9 @@ public final class KvClient
         isWaiting = true;
         try
         {
-            onReply(0 == readTimeoutNs ?
-                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
-                client.read(consistency, maxLagNs, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others,
-                readTimeoutNs));
+            onReply(readTimeout.isZero() ?
+                client.read(consistency, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others) :
+                client.read(consistency, UkehiClient.ANY_MEMBER, command, 0, length, replyBuffer, others, readTimeout));
         }
         finally
         {

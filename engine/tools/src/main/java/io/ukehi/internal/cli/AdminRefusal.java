@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.raft.AdminOutcome;
 
 /** Explains why a member refused an operator's request, and what the operator can do. */
 final class AdminRefusal
@@ -9,7 +10,7 @@ final class AdminRefusal
     {
     }
 
-    static String explain(final AdminCode code)
+    static String explain(final AdminOutcome code)
     {
         return switch (code)
         {
@@ -23,6 +24,7 @@ final class AdminRefusal
             case NOT_CAUGHT_UP -> "the new voter did not catch up in time, and stays a learner: try again";
             case STOPPED -> "the member stopped before the outcome was known: see \"ukehi members\"";
             case INVALID -> "that cannot be";
+            case UNKNOWN -> "refused: " + AdminCode.NULL_VAL;
             default -> "refused: " + code;
         };
     }
