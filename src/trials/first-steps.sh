@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # A developer follows the manual: installs the engine, takes the dependency that is named there, and runs the README's
-# first program. Builds the engine in a copy of the tree, which takes a minute.
+# first program. Then client.md's first program sends a command with ukehi-client alone. Builds the engine in a copy of
+# the tree, which takes a minute or two.
 . "$(dirname "$0")/common.bash"
-mkdir source program
+mkdir source
 tar -C "$tree" --exclude=.git --exclude=.ukehi --exclude=target -cf - . | tar -C source -xf -
 dependency=$(sed -n '/^<dependency>/,/^<\/dependency>/p' source/src/site/markdown/embedding.md)
 install=$(grep -o '\./mvnw [^`]* install' source/src/site/markdown/embedding.md | head -n 1)
@@ -31,26 +32,34 @@ for kind in sources javadoc; do
     fi
 done
 
-cat > program/pom.xml <<END
+# resolve DIRECTORY DEPENDENCY: makes a Maven project outside the tree, and fetches its jars.
+resolve()
+{
+    mkdir "$1"
+    cat > "$1/pom.xml" <<END
 <project>
-    <modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>program</artifactId><version>1</version>
-    <dependencies>$dependency</dependencies>
+    <modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>$1</artifactId><version>1</version>
+    <dependencies>$2</dependencies>
 </project>
 END
-plugin=org.apache.maven.plugins:maven-dependency-plugin:3.8.1
-if (cd program && maven $plugin:copy-dependencies) > resolve.txt 2>&1; then
-    good "it brings: $(cd program/target/dependency && ls | tr '\n' ' ')"
-else
-    bad "the dependency is not found: $(grep -m 1 ERROR resolve.txt)"
-    exit
-fi
+    if (cd "$1" && maven org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies) > resolve.txt 2>&1
+    then
+        good "the $1 gets: $(cd "$1/target/dependency" && ls | tr '\n' ' ')"
+    else
+        bad "the dependency of the $1 is not found: $(grep -m 1 ERROR resolve.txt)"
+        exit
+    fi
+}
+# sample PAGE: prints the page's first Java sample.
+sample() { sed -n '/^```java/,/^```$/{/^```$/q;/^```/d;p}' "source/$1"; }
+
+resolve program "$dependency"
 if ls program/target/dependency | grep -qiE 'picocli|histogram'; then
     bad "libraries of the command line reach the program"
 fi
 
-sed -n '/^```java/,/^```/p' source/README.md |
-    sed -e '/^```/d' -e "s/9001:9101/$PORT:$((PORT + 1))/" > program/Counter.java
-run() { timeout 60 "$jdk/bin/java" "$@" program/Counter.java > program.txt 2>&1; grep -q '^COMMITTED' program.txt; }
+sample README.md > program/Hello.java
+run() { timeout 60 "$jdk/bin/java" "$@" program/Hello.java > program.txt 2>&1 && grep -q ': hello$' program.txt; }
 if run --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -cp 'program/target/dependency/*'; then
     good "the first program says: $(cat program.txt)"
 else
@@ -61,4 +70,19 @@ if run --add-opens=java.base/jdk.internal.misc=org.agrona "${modules[@]}"; then
     good "on the module path, too"
 else
     bad "the first program on the module path: $(head -n 1 program.txt)"
+fi
+
+resolve client "$(sed -n '/^<dependency>/,/^<\/dependency>/p' source/src/site/markdown/client.md)"
+if ls client/target/dependency | grep -qE 'ukehi-(engine|core|node)|prometheus'; then
+    bad "parts of a member reach the client"
+fi
+sample src/site/markdown/client.md | sed "s/\"1=host1.*\"/\"$(clients 1)\"/" > client/Send.java
+UKEHI_MEMBER_ID=1 UKEHI_MEMBERS=$(members 1) UKEHI_DATA_DIR=1 source/ukehi node --echo > 1.log 2>&1 &
+pids[1]=$!
+if timeout 60 "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -cp 'client/target/dependency/*' \
+    client/Send.java > client.txt 2>&1 && grep -qx hello client.txt
+then
+    good "the client's first program gets its reply"
+else
+    bad "the client's first program: $(head -n 1 client.txt)"
 fi
