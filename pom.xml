@@ -119,7 +119,7 @@
                             <!-- The Javadoc has only the API, so javac checks the comments of the internal classes. -->
                             <arg>-Xdoclint:all/protected,-missing</arg><arg>-Xdoclint/package:-io.ukehi.codecs.*</arg>
                             <!-- A forked javac ends before the JVM's second compiler has paid for itself. -->
-                            <arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-XX:+UseSerialGC</arg><arg>-J-Xms256m</arg>
+                            <arg>-J-XX:TieredStopAtLevel=1</arg>
                         </compilerArgs>
                     </configuration>
                 </plugin>

@@ -47,6 +47,15 @@
     </dependencies>
 
     <build>
+        <resources>
+            <resource><directory>api/target/classes</directory></resource>
+            <resource><directory>core/target/classes</directory></resource>
+            <resource><directory>client/target/classes</directory></resource>
+            <resource><directory>node/target/classes</directory></resource>
+            <resource><directory>store/target/classes</directory></resource>
+            <resource><directory>bridge/target/classes</directory></resource>
+            <resource><directory>tools/target/classes</directory></resource>
+        </resources>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -83,18 +92,18 @@
             </plugin>
             <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
             <plugin>
-                <!-- Gathers classes before the jar is made, so that this module can be used after "compile" too. Ant's
-                     sync also removes what a module no longer has. -->
+                <!-- Ant's sync removes the classes that a module no longer has. It cannot run in the phase "compile",
+                     because this plugin needs the dependencies of the tests. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
                     <execution>
                         <id>modules</id>
-                        <phase>compile</phase>
+                        <phase>generate-test-sources</phase>
                         <goals><goal>run</goal></goals>
                         <configuration>
                             <target>
-                                <sync todir="${project.build.outputDirectory}" granularity="0">
+                                <sync todir="${project.build.outputDirectory}" overwrite="true">
                                     <fileset dir="api/target/classes"/>
                                     <fileset dir="core/target/classes"/>
                                     <fileset dir="client/target/classes"/>
@@ -103,7 +112,7 @@
                                     <fileset dir="bridge/target/classes"/>
                                     <fileset dir="tools/target/classes"/>
                                 </sync>
-                                <sync todir="${project.build.directory}/sources" granularity="0">
+                                <sync todir="${project.build.directory}/sources" overwrite="true">
                                     <fileset dir="api/src/main/java"/>
                                     <fileset dir="core/src/main/java"/>
                                     <fileset dir="client/src/main/java"/>
@@ -115,7 +124,7 @@
                                 <!-- Scripts put whatever jars they find here on the class path. -->
                                 <delete>
                                     <fileset dir="${project.build.directory}" includes="ukehi-*.jar,lib/ukehi-*.jar"
-                                             excludes="**/*-${project.version}*.jar"/>
+                                             excludes="**/*-${project.version}.jar,*-${project.version}-tests.jar,*-${project.version}-sources.jar"/>
                                 </delete>
                             </target>
                         </configuration>
@@ -128,7 +137,7 @@
                             <skip>${maven.test.skip}</skip>
                             <target>
                                 <!-- SimulatorJarTest fails if something is missing here. -->
-                                <sync todir="${project.build.directory}/simulator" granularity="0">
+                                <sync todir="${project.build.directory}/simulator" overwrite="true">
                                     <fileset dir="${project.build.testOutputDirectory}" includes="io/ukehi/sim/*"
                                              excludes="**/*Test.class,**/*Test$*,**/*Mutant*,**/Swarm.class,**/Swarm$*,**/RepairCluster*"/>
                                     <fileset dir="core/target/test-classes" excludes="**/*Test.class,**/*Test$*"

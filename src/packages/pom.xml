@@ -61,6 +61,9 @@
                         <goals><goal>run</goal></goals>
                         <configuration>
                             <target>
+                                <!-- The manual's commands find the packages by a pattern, so those of another version must go. -->
+                                <mkdir dir="${project.build.directory}"/>
+                                <delete><fileset dir="${project.build.directory}" includes="ukehi-*.tar.gz,ukehi_*"/></delete>
                                 <copy file="../../ukehi" todir="${project.build.directory}/launcher" overwrite="true"/>
                                 <replaceregexp file="${project.build.directory}/launcher/ukehi" flags="gs" replace=""
                                                match=" *# BEGIN source tree\n.*?# END source tree\n"/>

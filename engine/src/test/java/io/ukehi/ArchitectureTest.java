@@ -75,6 +75,8 @@ class ArchitectureTest
         packageOf("internal.security"), packageOf("bridge"), packageOf("internal.tcp"), packageOf("internal.thread")};
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .withImportOption(new ImportOption.DoNotIncludeTests())
+        // The fixtures of the modules' tests.
+        .withImportOption(location -> !location.contains("-tests.jar"))
         .importPackages(BASE);
 
     @ParameterizedTest(name = "{0} may use only [{1}] and [{2}]")
@@ -233,7 +235,7 @@ class ArchitectureTest
             "Leadership Appender Replicators Replicator SnapshotSender Handover Preference Demotion " +
             "ConfigurationChange Reconfiguration ReadRounds",
             "Follower SnapshotReceiver",
-            "Doubt Witnesses Bootstrap",
+            "Doubt OldCopyCheck Bootstrap",
             "Introductions RunIds",
             "ReadIndex",
             "Repair",

@@ -143,6 +143,7 @@ class ClusterGatewayTest
         assertFalse(cluster.hasError("differ"), cluster.errors::toString);
     }
 
+    @Tag("long")
     @Test
     void shouldEndSessionsForEachReasonAndKeepTheirLimit()
     {
@@ -165,6 +166,7 @@ class ClusterGatewayTest
         awaitEvent("close 2 SERVICE_ACTION");
     }
 
+    @Tag("long")
     @Test
     void shouldCloseASessionWhoseIngressIsGone()
     {
@@ -213,6 +215,7 @@ class ClusterGatewayTest
         assertEquals(List.of("open 1"), cluster.services[1].events);
     }
 
+    @Tag("long")
     @Test
     void shouldLeaveAClientAloneThatAnotherGatewayHasTakenOverWhileItWasCutOff()
     {
@@ -265,6 +268,7 @@ class ClusterGatewayTest
         assertEquals(expected, client.received);
     }
 
+    @Tag("long")
     @Test
     void shouldRedirectWhileItCannotReachTheCluster()
     {
@@ -323,6 +327,7 @@ class ClusterGatewayTest
         assertTrue(cluster.hasError("role admin"), cluster.errors::toString);
     }
 
+    @Tag("long")
     @Test
     void shouldServeOthersWhileAClientDoesNotReadAndCloseItAtTheLimit()
     {

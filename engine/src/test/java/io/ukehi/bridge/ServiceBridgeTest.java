@@ -37,6 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -220,6 +221,7 @@ class ServiceBridgeTest
         assertEquals(List.of(), errors);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"nothing, written nothing", "exception, no room", "claim, not committed", "closed, was closed",
         "reserved, reserved value"})
@@ -284,6 +286,7 @@ class ServiceBridgeTest
         simulate(ScriptedService::new, 4);
     }
 
+    @Tag("long")
     @Test
     void shouldRunInTheSimulatorWhenTheServiceClosesSessions()
     {
@@ -292,6 +295,7 @@ class ServiceBridgeTest
         simulate(ScriptedService::new, 30, messages, true);
     }
 
+    @Tag("long")
     @Test
     void shouldLetTheSimulatorAcceptMessagesOfTheLeaderAloneButNoSuchTimers()
     {

@@ -42,7 +42,8 @@ class ClientPageTest
     @Test
     void shouldTellEverySettingAsItIsDeclared() throws IOException
     {
-        SettingRows.check("client.md", ClientContext.ALL, Map.of(ClientContext.ENDPOINTS_PROP_NAME, "required"));
+        SettingRows.check("client.md", ClientContext.ALL, Map.of(
+            ClientContext.ENDPOINTS_PROP_NAME, "required", ClientContext.EMBEDDED_DRIVER_PROP_NAME, "unset"));
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -237,6 +238,7 @@ class ClientWithFrontendTest implements IdleStrategy
         assertEquals(6, client.term());
     }
 
+    @Tag("long")
     @Test
     void shouldStayConnectedWhileNothingIsSent()
     {

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,7 @@ class GuardedTableTest
     }
 
     /** Two writers at once, each with ever newer tokens: the row never falls back to an older one. */
+    @Tag("long")
     @Test
     void shouldEndWithTheNewestTokenWhenWritersRace() throws Exception
     {

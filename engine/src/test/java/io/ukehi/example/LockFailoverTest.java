@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The whole of it, on real nodes: a lock, a failover, and a holder that does not know that it is none any more. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 class LockFailoverTest
 {
     private static final long LEASE_NS = TimeUnit.SECONDS.toNanos(3);

@@ -103,6 +103,7 @@ class PartitioningExampleTest
         }
     }
 
+    @Tag("long")
     @Test
     @Tag("cluster")
     @Timeout(120)

@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,7 @@ class ReadModelPageTest
     }
 
     /** The second run finds the table and the position of another cluster, as after a restore. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void shouldFollowThePricesThoughItIsStartedAgain(final int seed) throws Exception

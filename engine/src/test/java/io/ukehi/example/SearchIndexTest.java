@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Repository;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program that {@code mvnw site} runs gives the rendered manual a search over every section. */
+@Tag("long")
 class SearchIndexTest
 {
     @Test

@@ -10,6 +10,7 @@ import io.ukehi.statemachine.SnapshotTask;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -127,6 +128,7 @@ class KvMemoryTest
     }
 
     /** Some blocks of each size stay, so that no chunk becomes empty by itself. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldUseTheGapsThatGrowingValuesLeave(final int seed)

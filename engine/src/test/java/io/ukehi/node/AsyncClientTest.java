@@ -52,6 +52,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class AsyncClientTest
         return assertThrows(ExecutionException.class, () -> future.get(20, SECONDS)).getCause();
     }
 
+    @Tag("long")
     @Test
     void shouldApplyEachCommandOfEightThreadsOnceAndInOrderWhileTheLeaderStops() throws Exception
     {
@@ -176,6 +178,7 @@ class AsyncClientTest
         return total;
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWhenCallbacksThrowOrBlock() throws Exception
     {
@@ -202,6 +205,7 @@ class AsyncClientTest
         assertTrue(Arrays.toString(errors.getFirst().getStackTrace()).contains("shouldGoOnWhenCallbacks"));
     }
 
+    @Tag("long")
     @Test
     void shouldEndAnotherCallWhenManyCallbacksWaitForCallsAfterIt() throws Exception
     {
@@ -219,6 +223,7 @@ class AsyncClientTest
         Await.await(() -> waiting.stream().allMatch(Future::isDone));
     }
 
+    @Tag("long")
     @Test
     void shouldLetCommandsWaitBeyondTheTimeoutWhileTheClusterCommitsOthers() throws Exception
     {
@@ -236,6 +241,7 @@ class AsyncClientTest
         assertEquals(260, count(replies.getLast().get().reply()));
     }
 
+    @Tag("long")
     @Test
     void shouldCloseWhileManyCallbacksWaitForTheClosingThread() throws Exception
     {
@@ -266,6 +272,7 @@ class AsyncClientTest
             QueryRejectedException.class, failure(client.query(ReadConsistency.ANY_AGE, new byte[0]))).outcome());
     }
 
+    @Tag("long")
     @Test
     void shouldEndEveryFutureWhenTheSessionIsLost() throws Exception
     {
@@ -278,6 +285,7 @@ class AsyncClientTest
         assertInstanceOf(ClientTimeoutException.class, failure(client.submit(FIRST)));
     }
 
+    @Tag("long")
     @Test
     void shouldHoldCallersBackAndEndEveryFutureAtClose() throws Exception
     {

@@ -145,6 +145,7 @@ class BadInputTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldDropWhatIsLongerThanAnythingItWouldBeSent() throws Exception
     {
@@ -179,6 +180,7 @@ class BadInputTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(value = DriverMode.class, names = {"EMBEDDED", "INVOKER"})
     void shouldGoOnWhenDatagramsAreGarbage(final DriverMode mode) throws Exception

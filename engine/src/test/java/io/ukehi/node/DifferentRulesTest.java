@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members whose state machines are of different versions, so that the same commands lead to different states. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("long")
 class DifferentRulesTest
 {
     private static final int SNAPSHOT_ENTRIES = 50;

@@ -113,6 +113,7 @@ class InvalidFramesTest
         assertNull(node.failure());
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "1, 1073741824, false, false, INVOKER",

@@ -169,6 +169,7 @@ class InvokedNodeTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Durability.class)
     void shouldLoseNothingWhenThePoolThatInvokesItShutsDown(final Durability durability) throws Exception

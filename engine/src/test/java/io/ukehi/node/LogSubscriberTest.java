@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +140,7 @@ class LogSubscriberTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnAtAnotherMemberWhenOneStops() throws Exception
     {
@@ -248,6 +250,7 @@ class LogSubscriberTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldLoadTheStateWhenTheLogNoLongerReachesBack() throws Exception
     {

@@ -110,6 +110,7 @@ class MonitoringFilesTest
             .forEach(label -> problems.add("label " + label + " in " + expression));
     }
 
+    @Tag("long")
     @Test
     void shouldUseOnlyWhatAMemberServes(@TempDir final Path directory) throws Exception
     {

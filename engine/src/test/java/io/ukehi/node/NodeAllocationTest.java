@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The steady state allocates nothing: many commands through a running node, less than a byte for each. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 class NodeAllocationTest
 {
     private static final int WARM_UP = 100_000;

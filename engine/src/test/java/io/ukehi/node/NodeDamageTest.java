@@ -33,6 +33,7 @@ class NodeDamageTest
     @TempDir
     private Path directory;
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(value = CorruptionPolicy.class, names = {"TRUNCATE_TO_LAST_GOOD", "ALERT_AND_CONTINUE"})
     void shouldHaveEverythingAgainAndCountWhenItsLogWasDamaged(final CorruptionPolicy policy) throws Exception

@@ -87,6 +87,7 @@ class NodeFailureTest
         assertEquals(MemberState.STOPPED, node.state());
     }
 
+    @Tag("long")
     @Test
     void shouldStopAndLeaveTheOthersGoingWhenItsStateMachineThrows() throws Exception
     {
@@ -307,6 +308,7 @@ class NodeFailureTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWhenASharedMediaDriverIsStartedAgain() throws Exception
     {

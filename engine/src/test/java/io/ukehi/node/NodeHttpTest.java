@@ -99,6 +99,7 @@ class NodeHttpTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldNotBeReadyWhenThereIsNoLeader() throws Exception
     {

@@ -107,6 +107,7 @@ class NodeLaunchTest
         assertStarts(context(1, ports[0], ports[1]).driverMode(mode));
     }
 
+    @Tag("long")
     @Test
     void shouldWaitForItsOwnNameAndSayThatItIsNotKnown() throws Exception
     {
@@ -178,6 +179,7 @@ class NodeLaunchTest
         assertTrue(failure(StorageException.class, context(1, ports[0], ports[1])).contains("is missing"));
     }
 
+    @Tag("long")
     @Test
     void shouldSayThatNoMediaDriverRuns() throws Exception
     {

@@ -77,6 +77,7 @@ class NodeMembersTest
         Await.await(() -> node.counter(NodeCounters.Kind.APPLIED_INDEX) >= index);
     }
 
+    @Tag("long")
     @Test
     void shouldReplaceEveryMachineAndLoseNothing() throws Exception
     {
@@ -108,6 +109,7 @@ class NodeMembersTest
     }
 
     /** The settings of the new ones still say that they are joining: the log knows better. */
+    @Tag("long")
     @Test
     void shouldKnowTheMembersWhenAllAreStartedAgain() throws Exception
     {
@@ -161,6 +163,7 @@ class NodeMembersTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWhileAMemberThatNeverAnswersIsWaitedForAndThenSayWhatBecameOfIt() throws Exception
     {
@@ -233,6 +236,7 @@ class NodeMembersTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldHaveALearnerThatFollowsAndNeverLeads() throws Exception
     {
@@ -255,6 +259,7 @@ class NodeMembersTest
     }
 
     /** A node that lost its data may have made promises that it no longer knows. */
+    @Tag("long")
     @Test
     void shouldNotLetAWipedMemberVoteUntilItIsRemovedAndAdded() throws Exception
     {
@@ -289,6 +294,7 @@ class NodeMembersTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldTakeAWipedMemberBackAsALearner() throws Exception
     {
@@ -321,6 +327,7 @@ class NodeMembersTest
         return true;
     }
 
+    @Tag("long")
     @Test
     void shouldBeLedByThePreferredMemberAsSoonAsItCan() throws Exception
     {
@@ -349,6 +356,7 @@ class NodeMembersTest
     }
 
     /** Of four voters with two away no command would be committed: it is one of three that is away. */
+    @Tag("long")
     @Test
     void shouldGoOnWithoutAVoterThatIsSilentForLongAndTakeItBack() throws Exception
     {

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class NodeSnapshotTest
         results.clear();
     }
 
+    @Tag("long")
     @Test
     void shouldTakeNoLongOneOnALeaderWhoseClientsWouldWait() throws Exception
     {
@@ -147,6 +149,7 @@ class NodeSnapshotTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldCatchUpByASnapshotAndTheLogAfterItWhenTheLogWasGivenUp() throws Exception
     {
@@ -207,6 +210,7 @@ class NodeSnapshotTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldBeSentASnapshotWhenItsOwnIsDamagedAndTheLogBelowItIsGone() throws Exception
     {

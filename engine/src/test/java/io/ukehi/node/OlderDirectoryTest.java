@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real nodes that start on directories as the earlier implementation left them. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 class OlderDirectoryTest
 {
     private static final int ENTRIES = 60;

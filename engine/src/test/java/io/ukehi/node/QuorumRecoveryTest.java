@@ -54,6 +54,7 @@ class QuorumRecoveryTest
     }
 
     /** The power has failed after a snapshot was received, and before the log was reset to it. */
+    @Tag("long")
     @Test
     void shouldGoOnAloneWhenASnapshotIsAheadOfTheLog() throws Exception
     {
@@ -85,6 +86,7 @@ class QuorumRecoveryTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnAloneAndNotHearThoseWhoWereGivenUp() throws Exception
     {

@@ -117,6 +117,7 @@ class RulesVersionTest
         cluster.awaitLeader();
     }
 
+    @Tag("long")
     @Test
     void shouldFollowANewVersionOnceAllMembersKnowIt() throws Exception
     {

@@ -62,6 +62,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +196,7 @@ class SecurityTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldApplyNothingWhenASessionIsRepeatedPlainOrSealed() throws Exception
     {
@@ -230,6 +232,7 @@ class SecurityTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldLetEachRoleDoOnlyWhatItMay() throws Exception
     {
@@ -288,6 +291,7 @@ class SecurityTest
         assertNull(senders.getFirst());
     }
 
+    @Tag("long")
     @Test
     void shouldNameTheLastPlainSenderInTheStatus() throws Exception
     {
@@ -337,6 +341,7 @@ class SecurityTest
         assertEquals(0, frontend.sessionCount());
     }
 
+    @Tag("long")
     @Test
     void shouldHearNoClientWithoutKeysOrAtThePeerPortOrWithAnothersId() throws Exception
     {
@@ -415,6 +420,7 @@ class SecurityTest
         assertEquals(senders.subList(0, 4), senders.subList(4, 8), "from the log");
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWhenDatagramsAreLostAndTcpIsBlocked() throws Exception
     {
@@ -436,6 +442,7 @@ class SecurityTest
         assertEquals(0, drops("forged") + drops("repeated") + drops("no_key"));
     }
 
+    @Tag("long")
     @Test
     void shouldTakeAMemberBackAfterARestartAndAtAnotherAddress() throws Exception
     {
@@ -457,6 +464,7 @@ class SecurityTest
         assertEquals(term, leader.term());
     }
 
+    @Tag("long")
     @Test
     void shouldKeepTheSessionOfALocalClientWhenAnotherMemberLeads() throws Exception
     {

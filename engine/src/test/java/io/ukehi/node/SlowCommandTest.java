@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A command that takes several election timeouts. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("long")
 class SlowCommandTest
 {
     private static final int SLOW_LENGTH = 13;

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every stage of a command is marked, in a cluster that runs, and each no earlier than the one before. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 class StageTest
 {
     private static final int COUNT = 3_000;

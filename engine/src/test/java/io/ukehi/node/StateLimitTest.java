@@ -11,10 +11,12 @@ import io.ukehi.kv.KvStatus;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with different limits for their stores refuse the same commands, no matter which one leads. */
+@Tag("long")
 class StateLimitTest
 {
     private static final String VALUE = "v".repeat(1000);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ class TimerLimitTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldRefuseTheSameOnAllMembersAndRaiseTheLimitWhenAllHaveMoreRoom() throws Exception
     {

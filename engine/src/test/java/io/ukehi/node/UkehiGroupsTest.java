@@ -54,6 +54,7 @@ class UkehiGroupsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldServeAllGroupsWhenALeaderStops() throws Exception
     {
@@ -79,6 +80,7 @@ class UkehiGroupsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldFindTheKeysInTheSameGroupsWhenItStartsAgain() throws Exception
     {
@@ -106,6 +108,7 @@ class UkehiGroupsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldSleepWhileThereIsNothingToDo() throws Exception
     {
@@ -126,6 +129,7 @@ class UkehiGroupsTest
     }
 
     /** As systemd does when the last session of a user ends. */
+    @Tag("long")
     @Test
     void shouldTakeNewClientsAfterItsSharedMemoryWasRemoved() throws Exception
     {

@@ -11,6 +11,7 @@ import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class UkehiNodeTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(value = DriverMode.class, names = {"EMBEDDED", "INVOKER"})
     void shouldGoOnWithAnotherLeaderWhenTheLeaderStops(final DriverMode mode) throws Exception
@@ -73,6 +75,7 @@ class UkehiNodeTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldAnswerWhenOneThreadRunsAllMembers() throws Exception
     {

@@ -30,6 +30,7 @@ class WaitingNodeTest
     @TempDir
     private Path directory;
 
+    @Tag("long")
     @Test
     @Tag("cluster")
     @Timeout(120)
@@ -48,6 +49,7 @@ class WaitingNodeTest
         }
     }
 
+    @Tag("long")
     @Test
     @Tag("cluster")
     @Timeout(120)
@@ -93,6 +95,7 @@ class WaitingNodeTest
     }
 
     /** What an idle client may want, it says by ringing. */
+    @Tag("long")
     @Test
     @Tag("cluster")
     @Timeout(120)

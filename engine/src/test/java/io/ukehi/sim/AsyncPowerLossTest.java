@@ -8,6 +8,7 @@ import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that acknowledge without an fsync, and machines that lose power. */
@@ -74,6 +75,7 @@ class AsyncPowerLossTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldLoseNothingCommittedWhenAMinorityLosesPower()
     {

@@ -7,6 +7,7 @@ import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>
  * A build flips every 199th bit, {@code -Dukehi.flip.stride=1} every one ({@code -Dukehi.flip.first} where to begin).
  */
+@Tag("long")
 class BitFlipClusterTest
 {
     private static final int SEGMENT_LENGTH = 12 * 1024;

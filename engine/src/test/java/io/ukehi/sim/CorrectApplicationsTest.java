@@ -12,10 +12,12 @@ import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulator accuses no state machine of what the engine allows. */
+@Tag("long")
 class CorrectApplicationsTest
 {
     /** It answers no queries, and may have a timer that sets itself again. */

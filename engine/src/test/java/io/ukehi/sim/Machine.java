@@ -243,7 +243,7 @@ final class Machine
     boolean isSure()
     {
         return isUp() && 0 == replica.raft().doubtfulTo() && !replica.raft().isReplaced() &&
-            !replica.raft().isAwaitingWitnesses();
+            !replica.raft().isAwaitingVoters();
     }
 
     long runNumberOf(final int id)

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Wrong data directories and settings never make a cluster lose or mix acknowledged entries. */
@@ -8,6 +9,7 @@ class MixUpsTest
     private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
     private static final int SEEDS = 200;
 
+    @Tag("long")
     @Test
     void shouldKeepClustersApartAndWhole()
     {

@@ -178,7 +178,7 @@ final class MutantCatalogue
             "            next = segment.next;");
         add(42, "the name of a new segment is not made durable", "internal/log/SegmentSupply",
             "                storage.fsyncDirectory();\n", "");
-        add(52, "a segment holds what it held in its runId before", "internal/log/SpareSegments",
+        add(52, "a segment holds what it held in its run before", "internal/log/SpareSegments",
             "                final StorageFile file =\n                    " +
             "storage.recycle(spare, name, config.segmentLength, config.writableMapping());\n",
             "                storage.rename(spare, name);\n" +
@@ -492,11 +492,11 @@ final class MutantCatalogue
 
     private static void witnesses()
     {
-        add(40, "witnesses: a copy does not wait for them", "internal/consensus/Witnesses",
+        add(40, "witnesses: a copy does not wait for them", "internal/consensus/OldCopyCheck",
             " || state.memory.isCopy();", ";");
-        add(40, "witnesses: a copy votes for a log without their entries", "internal/consensus/Witnesses",
+        add(40, "witnesses: a copy votes for a log without their entries", "internal/consensus/OldCopyCheck",
             "null == answer || answer.isCoveredBy(lastTerm, lastIndex) ||", "true ||");
-        add(40, "witnesses: a copy believes any leader", "internal/consensus/Witnesses",
+        add(40, "witnesses: a copy believes any leader", "internal/consensus/OldCopyCheck",
             "isLeaderConfirmed || haveAllAnswered()", "state.hasLeader() || haveAllAnswered()");
         add(40, "witnesses: a new directory believes any leader", "internal/consensus/Doubt",
             "&& !isClusterFound ", "&& false ");

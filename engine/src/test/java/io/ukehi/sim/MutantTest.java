@@ -56,6 +56,7 @@ class MutantTest
     }
 
     /** All of them, all the time: a source that was changed must not leave a mutant behind that is none. */
+    @Tag("long")
     @Test
     void shouldFitTheSourcesItChanges() throws Exception
     {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ class SameTraceTest
     @TempDir
     Path directory;
 
+    @Tag("long")
     @Test
     void shouldLiveThroughTheSameEventsWhenTheSeedIsTheSame()
     {

@@ -9,6 +9,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -136,6 +137,7 @@ class SimApplicationTest
         assertTrue(report.contains("\nreplay: new World("), report);
     }
 
+    @Tag("long")
     @Test
     void shouldPassWhenTheStateMachineIsDeterministic()
     {

@@ -49,6 +49,7 @@ class SwarmTest
         return swarm;
     }
 
+    @Tag("long")
     @Test
     void shouldViolateNoRuleInAFewWorlds()
     {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StateMachineTesterTest
@@ -151,6 +152,7 @@ class StateMachineTesterTest
         assertThrows(AssertionError.class, () -> tester.advance(Duration.ofHours(1)));
     }
 
+    @Tag("long")
     @Test
     void shouldRunLongLogsAndTheBuiltInStore()
     {

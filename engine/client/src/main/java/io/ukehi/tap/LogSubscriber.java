@@ -139,8 +139,13 @@ public final class LogSubscriber implements AutoCloseable
      */
     public boolean poll(final LogListener to, final Duration timeout)
     {
+        return pollFor(to, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    private boolean pollFor(final LogListener to, final long timeoutNs)
+    {
         final IdleStrategy idleStrategy = link.transport.port.idleStrategy();
-        final long deadlineNs = clock.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
         final long before = receiver.deliveredCount();
         try
         {
@@ -161,7 +166,7 @@ public final class LogSubscriber implements AutoCloseable
     @Deprecated(since = "0.4.0")
     public boolean poll(final LogListener to, final long timeoutNs)
     {
-        return poll(to, Duration.ofNanos(timeoutNs));
+        return pollFor(to, timeoutNs);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The threads are real, and the time that the client's thread sees is simulated. */
@@ -98,6 +99,7 @@ class CallbacksTest
         assertEquals(IntStream.range(0, count).boxed().toList(), begun);
     }
 
+    @Tag("long")
     @Test
     void shouldBeginAllWithinHalfTheTimeoutWhenThousandsWaitInAMonitor()
     {
@@ -195,6 +197,7 @@ class CallbacksTest
         awaitInOrder(3);
     }
 
+    @Tag("long")
     @Test
     void shouldEndTheFuturesAtTheEndWhenNoThreadHasEverStarted()
     {

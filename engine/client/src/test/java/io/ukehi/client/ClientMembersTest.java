@@ -7,11 +7,13 @@ import java.time.Duration;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client that is told of members it was not configured with. */
 @Timeout(60)
+@Tag("long")
 class ClientMembersTest
 {
     private static final ReplyListener NOBODY =

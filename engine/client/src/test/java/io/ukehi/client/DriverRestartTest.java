@@ -23,6 +23,7 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +89,7 @@ class DriverRestartTest
         return client.offer(buffer, 0, buffer.capacity());
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWithItsSessionWhenTheDriverIsStartedAgain()
     {
@@ -115,6 +117,7 @@ class DriverRestartTest
         cluster.await(client, ends, "the third", () -> ends.has(third));
     }
 
+    @Tag("long")
     @Test
     void shouldNotWaitForTheTimeoutOfADriverThatWasKilledAndStartedAgain() throws Exception
     {

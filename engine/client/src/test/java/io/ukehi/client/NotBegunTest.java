@@ -32,6 +32,7 @@ class NotBegunTest
         return 9 == client.request(command, 0, 9, new ExpandableArrayBuffer(16));
     }
 
+    @Tag("long")
     @Test
     void shouldNameWhoWaitsAndWhoIsSilentWhenNoClusterHasBegun()
     {

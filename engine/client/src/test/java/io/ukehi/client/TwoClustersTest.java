@@ -84,6 +84,7 @@ class TwoClustersTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldStopSendingWhenAMemberOfAnotherClusterJoinsLater()
     {
@@ -265,6 +266,7 @@ class TwoClustersTest
         assertTrue(message.contains("ukehi.client.cluster.identity") && message.contains("ukehi status"), message);
     }
 
+    @Tag("long")
     @Test
     void shouldStayAwayWhenARemovedMembersAddressLeadsToAnotherCluster()
     {

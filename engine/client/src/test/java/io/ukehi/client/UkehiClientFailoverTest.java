@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
         awaitLeader(client, 3);
     }
 
+    @Tag("long")
     @Test
     void shouldConnectAgainWhenItsLeaderListensButHasEndedTheWayBack()
     {
@@ -68,6 +70,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
         cluster.await(client, ends, "a reply", () -> ends.has(id));
     }
 
+    @Tag("long")
     @Test
     void shouldKeepLookingThroughAnElection()
     {
@@ -364,6 +367,7 @@ class UkehiClientFailoverTest extends FakeClusterTest
         assertEquals(List.of(1L), cluster.node(1).commands);
     }
 
+    @Tag("long")
     @Test
     void shouldNotTakeItsOwnPauseForTheLeaders() throws InterruptedException
     {

@@ -17,6 +17,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,6 +137,7 @@ class UkehiClientQueryTest
     }
 
     /** As when a member is killed after the query has reached it. */
+    @Tag("long")
     @Test
     void shouldAskAgainWhenNoAnswerComes()
     {
@@ -219,6 +221,7 @@ class UkehiClientQueryTest
             () -> read(Level.LINEARIZABLE, UkehiClient.ANY_MEMBER)).outcome());
     }
 
+    @Tag("long")
     @Test
     void shouldSayThatMembersHaveDifferentStates()
     {
@@ -231,6 +234,7 @@ class UkehiClientQueryTest
         assertTrue(thrown.getMessage().contains("members have different states"), thrown::getMessage);
     }
 
+    @Tag("long")
     @Test
     void shouldTellTheListenerOfEveryQueryOnce()
     {

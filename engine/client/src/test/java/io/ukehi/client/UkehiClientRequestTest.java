@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class UkehiClientRequestTest extends FakeClusterTest
 {
+    @Tag("long")
     @Test
     void shouldTellWhatEachMemberSaidWhenNoLeaderIsFound()
     {
@@ -37,6 +39,7 @@ class UkehiClientRequestTest extends FakeClusterTest
         assertTrue(failure.getMessage().contains("member 3: not connected"), failure.getMessage());
     }
 
+    @Tag("long")
     @Test
     void shouldNotSayThatThereIsNoLeaderWhereOneCannotCommit()
     {
@@ -48,6 +51,7 @@ class UkehiClientRequestTest extends FakeClusterTest
             failure.getMessage());
     }
 
+    @Tag("long")
     @Test
     void shouldNameTheAddressToWhichNoAnswerCame()
     {

@@ -83,6 +83,7 @@ final class UnknownOutcomeTest
         assertEquals(1, client.stats().timeouts());
     }
 
+    @Tag("long")
     @Test
     void shouldReadOnlyAfterTheLeaderHasConfirmedThatItsSessionIsClosed()
     {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class ConsistentHashRingTest
     }
 
     /** Not by the luck of some names: of 500 sets of ten, each is below 10 %, and most newcomers below 1.1 shares. */
+    @Tag("long")
     @Test
     void shouldSpreadEvenlyWhateverNodesAreCalled()
     {

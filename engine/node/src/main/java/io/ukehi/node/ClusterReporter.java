@@ -106,7 +106,7 @@ final class ClusterReporter implements ClusterListener
     }
 
     @Override
-    public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    public void onVotersAwaited(final int[] ids, final long timeoutNs)
     {
         report.accept("member " + memberId + " does not vote yet: it waits for " +
             (0 == ids.length ? "a leader" : members(ids)) + ", which may have entries that it has acknowledged and " +

@@ -63,7 +63,10 @@ public final class NodeCounters implements AutoCloseable
         /** Number of connected clients. */
         SESSION_COUNT,
 
-        /** Highest index that the node may have acknowledged and lost; 0 if none. See {@link NodeRole#DOUBTFUL}. */
+        /**
+         * Highest index that the node may have acknowledged and lost; 0 if none. See {@link
+         * io.ukehi.raft.MemberState#DOUBTFUL}.
+         */
         DOUBTFUL_TO,
 
         /** First entry of the log that is known to be damaged and not repaired yet; 0 if there is none. */

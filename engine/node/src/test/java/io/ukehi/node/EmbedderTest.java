@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** All that a program can do to the member in it, from every callback and from elsewhere, on every kind of thread. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("long")
 class EmbedderTest
 {
     /** All combinations take two minutes, with a stride of 1. This one meets each place, each act and both threads. */

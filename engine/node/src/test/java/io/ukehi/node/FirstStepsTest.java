@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ class FirstStepsTest
             .stateMachine((header, buffer, offset, length, reply) -> reply.put(buffer, offset, length));
     }
 
+    @Tag("long")
     @Test
     void shouldLetSubmittedCommandsWaitForTheFirstLeaderButNotOfferedOnes() throws Exception
     {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class ThreadLayoutTest
         assertFalse(pollsFirst(new NodeContext().idle(Idle.WAIT)));
     }
 
+    @Tag("long")
     @Test
     void shouldSayThatACommandIsInFlightUntilItIsCommitted()
     {

@@ -212,6 +212,7 @@ class BackupCommandTest
         assertEquals(limit, node.counter(NodeCounters.Kind.TIMER_LIMIT));
     }
 
+    @Tag("long")
     @Test
     void shouldRestoreTheStateAtItsIndexWhenTakenUnderWrites() throws Exception
     {
@@ -255,6 +256,7 @@ class BackupCommandTest
             .filter(text -> !text.contains(" waits for ")).toList());
     }
 
+    @Tag("long")
     @Test
     void shouldKeepMembersOfTheOldClusterOut() throws Exception
     {
@@ -355,6 +357,7 @@ class BackupCommandTest
             "--token", TOKEN);
     }
 
+    @Tag("long")
     @Test
     void shouldTellReadersThatTheirPositionsAreFromAnotherHistory() throws Exception
     {

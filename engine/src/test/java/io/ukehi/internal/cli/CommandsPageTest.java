@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ class CommandsPageTest
         return RootCommand.commandLine().setExpandAtFiles(false).setCaseInsensitiveEnumValuesAllowed(true);
     }
 
+    @Tag("long")
     @Test
     void shouldParseEveryCommandLineOfABlock()
     {
@@ -71,6 +73,7 @@ class CommandsPageTest
     }
 
     /** In a sentence a command may lack arguments, or have names in capitals for them. */
+    @Tag("long")
     @Test
     void shouldKnowEveryCommandAndOptionOfASentence()
     {

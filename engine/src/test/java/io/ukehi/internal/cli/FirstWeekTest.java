@@ -64,6 +64,7 @@ class FirstWeekTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"put k v", "import"})
     void shouldSayWhetherAValueMayBeStored(final String command)
@@ -136,6 +137,7 @@ class FirstWeekTest
         assertEquals(List.of(), errors);
     }
 
+    @Tag("long")
     @Test
     void shouldMakeNoBackupWithoutALeader()
     {

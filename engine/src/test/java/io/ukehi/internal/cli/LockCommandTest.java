@@ -80,6 +80,7 @@ class LockCommandTest
         assertTrue(FencingToken.isBefore(first, second));
     }
 
+    @Tag("long")
     @Test
     void shouldNotRunTheCommandWhileAnotherHoldsTheLock()
     {
@@ -96,6 +97,7 @@ class LockCommandTest
     }
 
     /** Somebody breaks the lock: at the next renewal the command is ended. */
+    @Tag("long")
     @Test
     void shouldEndTheCommandWhenTheLockIsLost()
     {
@@ -116,6 +118,7 @@ class LockCommandTest
             "venue", "--", "sleep", "100"));
     }
 
+    @Tag("long")
     @Test
     void shouldKillTheCommandWhileARenewalStillWaits() throws Exception
     {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class LockProcessTest
 {
     @TempDir

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ukehi members} and its subcommands, of a cluster of one that becomes one of two and of one again. */
 @Tag("aeron")
 @Timeout(60)
+@Tag("long")
 class MembersCommandTest
 {
     private final int[] ports = FreePorts.pick(4);

@@ -118,6 +118,7 @@ class OutputTest
         command.getSubcommands().values().forEach(subcommand -> collect(subcommand, without));
     }
 
+    @Tag("long")
     @Test
     void shouldPrintObjectsWhenAskedForJson()
     {
@@ -151,6 +152,7 @@ class OutputTest
         assertTrue(!json(0, "recover-quorum", directory.toString()).getBoolean("isChanged"));
     }
 
+    @Tag("long")
     @Test
     void shouldLoseNothingWhenExportedAndImported()
     {

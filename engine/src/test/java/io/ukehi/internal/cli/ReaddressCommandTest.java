@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ukehi members readdress}, of a cluster of three that comes back with other ports. */
 @Tag("aeron")
 @Timeout(120)
+@Tag("long")
 class ReaddressCommandTest
 {
     private final UkehiNode[] nodes = new UkehiNode[3];

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ukehi get} where nobody leads, and what it leaves in the log where somebody does. */
 @Tag("aeron")
 @Timeout(120)
+@Tag("long")
 class StaleReadTest
 {
     private final int[] ports = FreePorts.pick(6);

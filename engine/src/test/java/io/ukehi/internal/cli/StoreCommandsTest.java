@@ -119,6 +119,7 @@ class StoreCommandsTest
         return UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"@pom.xml", "-5", "-1.5e3", "", " blank ", "'quoted'", "schlüssel", "${java.home}", "a,b"})
     void shouldStoreWhatWasTyped(final String value)
@@ -358,6 +359,7 @@ class StoreCommandsTest
         assertEquals("never\n", printed());
     }
 
+    @Tag("long")
     @Test
     void shouldTellAMissingValueFromAClusterThatCannotBeAsked() throws IOException
     {

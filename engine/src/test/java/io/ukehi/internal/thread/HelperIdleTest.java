@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class HelperIdleTest
      * While the node rests a helper sleeps for ever here. Each time that the node has something to do may fall into any
      * moment around a sleep; one that is missed is never noticed.
      */
+    @Tag("long")
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldRouseAHelperWhenTheNodeDoesNotRestAnyMore() throws Exception

@@ -10,12 +10,14 @@ import io.ukehi.internal.aeron.Envelope;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generated tables of the messages agree with the codecs, and the page about the protocol with the node. */
 class ProtocolPageTest
 {
+    @Tag("long")
     @Test
     void shouldPrintEachFieldAtTheOffsetOfItsCodec(@TempDir final Path directory) throws Exception
     {

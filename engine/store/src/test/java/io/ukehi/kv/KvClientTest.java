@@ -29,6 +29,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -238,6 +239,7 @@ class KvClientTest
         assertEquals(value.length, kv.get(bytes("key0")).length);
     }
 
+    @Tag("long")
     @Test
     void shouldThrowThatAnOutcomeIsUnknown()
     {
@@ -294,6 +296,7 @@ class KvClientTest
         assertEquals(0, kv.expiryNs("alice".getBytes(StandardCharsets.UTF_8)));
     }
 
+    @Tag("long")
     @Test
     void shouldLetThreadsShareIt() throws Exception
     {

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random locks, sessions that end, leases that run out and keys that are written over, against a plain map: at no time
  * are there two holders, and tokens of a lock rise.
  */
+@Tag("long")
 class KvLockModelTest
 {
     private record Held(long session, long token, long leaseEndNs)

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random commands against a {@link TreeMap}, seed by seed. A failure names its seed. */
@@ -32,6 +33,7 @@ class KvModelTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldAnswerAsATreeMapWouldOverManySeeds()
     {
@@ -46,6 +48,7 @@ class KvModelTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldAnswerAsATreeMapWouldWhenTheTreeIsDeepAndShrinksToNothing()
     {

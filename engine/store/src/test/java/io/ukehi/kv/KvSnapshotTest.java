@@ -13,8 +13,9 @@ import io.ukehi.statemachine.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot has the state at its beginning, even if the store changes while the snapshot is written. */
@@ -83,6 +84,7 @@ class KvSnapshotTest
         return loaded;
     }
 
+    @Tag("long")
     @Test
     void shouldHoldTheStateOfItsBeginningWhateverIsDoneMeanwhile()
     {
@@ -182,6 +184,7 @@ class KvSnapshotTest
         assertEquals(empty, kv.store.arena().allocatedBytes());
     }
 
+    @Tag("long")
     @Test
     void shouldRefuseARecordThatIsNotWhatWasWritten()
     {

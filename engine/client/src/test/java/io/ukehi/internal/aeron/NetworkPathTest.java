@@ -25,6 +25,7 @@ import java.util.Random;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -154,6 +155,7 @@ class NetworkPathTest
         subscription.poll(assembler, Integer.MAX_VALUE);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
     void shouldDeliverEachMessageWholeAndInOrder(final boolean isSplitting, final boolean isJoining) throws IOException

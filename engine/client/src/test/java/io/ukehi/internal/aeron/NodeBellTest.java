@@ -17,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -58,6 +59,7 @@ class NodeBellTest
     }
 
     /** Each handover may fall into any moment around a sleep. One that is missed is never seen. */
+    @Tag("long")
     @Test
     void shouldMissNoWorkOfAClientThatRings() throws Exception
     {

@@ -21,6 +21,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ class NodeDriverTest
         assertEquals("no media driver runs in " + directory.resolve("driver"), thrown.getMessage());
     }
 
+    @Tag("long")
     @Test
     void shouldGoOnWaitingWhenTheProcessStoodStillMeanwhile()
     {
@@ -158,6 +160,7 @@ class NodeDriverTest
         assertEquals(1, errors.size());
     }
 
+    @Tag("long")
     @Test
     void shouldLaunchItsDriverAgainWhenSomebodyHasRemovedTheFiles()
     {

@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +110,7 @@ class SealerTest
             bytesOf(buffer.flip()) : new byte[0];
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 0xFFFF})
     void shouldPassAFrameOfAnyTypeOnlySealedOnceAndAtTheClientPort(final int type)
@@ -300,6 +302,7 @@ class SealerTest
         assertTrue(answerClients(1).getFirst().socket.isWaiting());
     }
 
+    @Tag("long")
     @Test
     void shouldGatherForAMemberWhenClientsHaveAllBuffers()
     {

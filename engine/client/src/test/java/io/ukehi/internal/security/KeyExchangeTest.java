@@ -42,6 +42,7 @@ import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -385,6 +386,7 @@ class KeyExchangeTest
         assertNull(member.partner(1));
     }
 
+    @Tag("long")
     @Test
     void shouldDropKeysWhenTheNameIsRefusedAndKeepThemWhenTheFilesAreWrong() throws Exception
     {
@@ -425,6 +427,7 @@ class KeyExchangeTest
         assertEquals(List.of(), warnings);
     }
 
+    @Tag("long")
     @Test
     void shouldGiveKeysWhenHandshakesStallInAllPlacesOfTheAddress() throws Exception
     {
@@ -449,6 +452,7 @@ class KeyExchangeTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldDropTheKeysOfARemovedAuthorityWhenTheSameProcessHasNewerOnes() throws Exception
     {
@@ -479,6 +483,7 @@ class KeyExchangeTest
         assertNull(member.key(writersId));
     }
 
+    @Tag("long")
     @Test
     void shouldDropAKeyWhenItsRoleNoLongerEqualsThatOfTheNewest() throws Exception
     {
@@ -524,6 +529,7 @@ class KeyExchangeTest
         assertTrue(credentials.toString().contains("CN=between"));
     }
 
+    @Tag("long")
     @Test
     void shouldLeaveNoSessionToResume() throws Exception
     {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RightsTest
@@ -63,6 +64,7 @@ class RightsTest
         assertTrue(rights.isReadOnly());
     }
 
+    @Tag("long")
     @Test
     void shouldDecideWithoutAMemberWhenItsFirstAttemptHangs()
     {

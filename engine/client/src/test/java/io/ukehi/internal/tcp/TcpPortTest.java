@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,6 +188,7 @@ class TcpPortTest
         request().answer(1);
     }
 
+    @Tag("long")
     @Test
     void shouldCloseSilentConnectionsAndHandshakesWhenTheirTimeIsOver() throws IOException
     {
@@ -249,6 +251,7 @@ class TcpPortTest
         echo.get();
     }
 
+    @Tag("long")
     @Test
     void shouldCloseAConnectionWhenItsCallerReadsNothing() throws IOException
     {

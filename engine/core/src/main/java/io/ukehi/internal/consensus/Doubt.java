@@ -26,7 +26,8 @@ import io.ukehi.internal.raft.Introduction;
  * that is durable before the first vote or acknowledgement.
  * <p>
  * <b>An older copy</b> of a directory has lost its term too, so its leader may be a deposed one. It asks that leader
- * only after the other voters have told it the term ({@link Witnesses}). So does a new node whose leader has entries.
+ * only after the other voters have told it the term ({@link OldCopyCheck}). So does a new node whose leader has
+ * entries.
  * <p>
  * <b>A new node</b>, with a new data directory, may have lost an earlier one, with its term and vote. It is in doubt
  * like any other, with one exception: while its log is empty it votes for candidates with empty logs, and may be one.
@@ -47,7 +48,7 @@ final class Doubt implements Eligibility, OlderCopies
 {
     private final RaftState state;
     private final DoubtStore store;
-    private final Witnesses witnesses;
+    private final OldCopyCheck witnesses;
     private final Bootstrap bootstrap;
     private long doubtfulTo;
     /** Term of the leader that has answered last. */
@@ -58,7 +59,7 @@ final class Doubt implements Eligibility, OlderCopies
     /** Whether this new node has met a leader with entries. */
     private boolean isClusterFound;
 
-    Doubt(final RaftState state, final DoubtStore store, final Witnesses witnesses, final Bootstrap bootstrap)
+    Doubt(final RaftState state, final DoubtStore store, final OldCopyCheck witnesses, final Bootstrap bootstrap)
     {
         this.state = state;
         this.store = store;

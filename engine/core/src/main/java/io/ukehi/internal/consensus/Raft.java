@@ -39,7 +39,7 @@ public final class Raft implements PeerHandler
     private final ReadIndex reads;
     private final FencingTokenState tokens;
     private final Doubt doubt;
-    private final Witnesses witnesses;
+    private final OldCopyCheck witnesses;
     private final RunIds runIds;
     private final Introductions introductions;
     private final Bootstrap bootstrap;
@@ -62,7 +62,7 @@ public final class Raft implements PeerHandler
         this.tokens = tokens;
         tokens.observe(log.lastToken());
         this.state = new RaftState(config, log, hardState, sender, listener, events);
-        this.witnesses = new Witnesses(state);
+        this.witnesses = new OldCopyCheck(state);
         this.bootstrap = new Bootstrap(state);
         this.doubt = new Doubt(state, doubts, witnesses, bootstrap);
         this.runIds = new RunIds(state, doubt);
@@ -109,7 +109,7 @@ public final class Raft implements PeerHandler
         }
         if (witnesses.isWaiting())
         {
-            askWitnesses();
+            askOtherVoters();
         }
         if (state.disk.doWork(state.nowNs()))
         {
@@ -129,7 +129,7 @@ public final class Raft implements PeerHandler
         return dueNs == leadership.replicators.dueNs() ? 0 : 1;
     }
 
-    private void askWitnesses()
+    private void askOtherVoters()
     {
         final boolean isStanding = Role.PRE_CANDIDATE == state.role() || Role.CANDIDATE == state.role();
         if (witnesses.term() > state.term() || (isStanding && !witnesses.isOwnLogComplete()))
@@ -654,8 +654,8 @@ public final class Raft implements PeerHandler
         return witnesses.isReported() ? Long.MAX_VALUE : doubt.doubtfulTo();
     }
 
-    /** Whether this node has yet to learn that its directory is no older copy: see {@link Witnesses}. */
-    public boolean isAwaitingWitnesses()
+    /** Whether this node has yet to learn that its directory is no older copy: see {@link OldCopyCheck}. */
+    public boolean isAwaitingVoters()
     {
         return witnesses.isWaiting();
     }

@@ -65,7 +65,7 @@ public final class RaftConfig
     public long introductionIntervalNs = 1_000_000_000L;
     /** See {@link Bootstrap}. 0: a majority of new members may begin a cluster at once. */
     public long bootstrapTimeoutNs;
-    /** See {@link Witnesses}. 0: the node waits only when its directory is known to be a copy. */
+    /** See {@link OldCopyCheck}. 0: the node waits only when its directory is known to be a copy. */
     public long witnessTimeoutNs;
     public boolean isWitnessRequired;
     /** Whether a leader may answer reads by its lease (thesis 6.4.1), and voters wait accordingly. Alike on all. */

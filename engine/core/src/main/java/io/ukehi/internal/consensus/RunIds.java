@@ -20,7 +20,7 @@ import io.ukehi.internal.raft.Introduction;
  *   <li>if both runs answer, two nodes <b>claim</b> one id. The later one is told, and stops.</li>
  * </ul>
  * An image of a running member has had the known run. A leader recognizes it by a log that ends before what that run
- * acknowledged. {@link Witnesses} keeps a copy from voting while the members that could recognize it are down.
+ * acknowledged. {@link OldCopyCheck} keeps a copy from voting while the members that could recognize it are down.
  * <p>
  * An older version has no run ids, and sends 0. Its messages are accepted.
  */

@@ -333,8 +333,8 @@ final class LogRecovery
      */
     private void rewrite(final LogSegment newest)
     {
-        final int vouchedTo = files.isSynced() && !isRepairUnsure ? marks.durablePosition() : 0;
-        final int from = Math.min(newest.end, Math.max(vouchedTo, SegmentHeader.LENGTH));
+        final int durableTo = files.isSynced() && !isRepairUnsure ? marks.durablePosition() : 0;
+        final int from = Math.min(newest.end, Math.max(durableTo, SegmentHeader.LENGTH));
         newest.file().write(0, SegmentHeader.LENGTH);
         newest.file().write(from, newest.end - from);
     }

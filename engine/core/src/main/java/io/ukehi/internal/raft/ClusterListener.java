@@ -71,7 +71,7 @@ public interface ClusterListener
      * @param ids       voters that are silent, or have entries that this member still needs.
      * @param timeoutNs time from its start until it votes all the same; 0 if it never does.
      */
-    default void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    default void onVotersAwaited(final int[] ids, final long timeoutNs)
     {
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class ConnectivityTest
     private static final long TIMEOUT_NS = 300 * MS;
 
     /** All graphs of three nodes: 64, each on a fresh group and under each leader of an old one, with several seeds. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void shouldBeLedUnderEveryGraphOfThreeNodesWhenSomeNodeReachesAQuorum(final int leaderBefore)
@@ -36,6 +38,7 @@ class ConnectivityTest
     }
 
     /** All 4096 graphs of four nodes, each under another leader before, or none. */
+    @Tag("long")
     @Test
     void shouldBeLedUnderEveryGraphOfFourNodesWhenSomeNodeReachesAQuorum()
     {
@@ -45,6 +48,7 @@ class ConnectivityTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldBeLedUnderSampledGraphsOfFiveNodesWhenSomeNodeReachesAQuorum()
     {

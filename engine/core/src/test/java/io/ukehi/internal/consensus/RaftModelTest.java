@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * <p>
  * A failure names its seed; {@code -Dukehi.raft.seed=N} runs that one alone, {@code -Dukehi.raft.seeds=N} so many.
  */
+@Tag("long")
 class RaftModelTest
 {
     private static final long MS = 1_000_000;

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.fencing.FencingGuard;
 import io.ukehi.fencing.FencingToken;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A million tokens over two hundred failovers: leaders that lose their power, leaders that are cut off and go on
  * writing, whole clusters that restart, and terms whose tokens run out in between. A guard stands for the world.
  */
+@Tag("long")
 class TokenFailoverTest
 {
     private static final long SECOND = 1_000_000_000L;

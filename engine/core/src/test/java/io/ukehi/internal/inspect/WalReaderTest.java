@@ -34,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A native log, read without being opened: what is said of it must be what opening it would do. */
@@ -143,6 +144,7 @@ class WalReaderTest
         assertArrayEquals(bytes, read);
     }
 
+    @Tag("long")
     @Test
     void shouldFindEveryFlippedBitOfWhatWasDurable()
     {

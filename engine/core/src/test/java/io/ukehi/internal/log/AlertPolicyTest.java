@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,7 @@ class AlertPolicyTest
         assertTrue(failures > 20, "fsyncs fail in the middle of it");
     }
 
+    @Tag("long")
     @Test
     void shouldNeedOnlyWhatIsDamagedWhenAnyByteIsWrong()
     {
@@ -169,6 +171,7 @@ class AlertPolicyTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldJoinWhatFollowsEachOfSeveralDamagedPlaces()
     {
@@ -272,6 +275,7 @@ class AlertPolicyTest
     }
 
     /** Power goes at each operation from the start on damage to the end of its repair, and again while it is mended. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {100, SegmentHeader.LENGTH + 500, 8 * 1024 - 40})
     void shouldFindItsWayWhenPowerGoesAtAnyOperation(final int damagedAt)

@@ -8,6 +8,7 @@ import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node may have acknowledged and does not hold: it never forgets that, and never makes it less than it is. */
@@ -123,6 +124,7 @@ class DoubtFileTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldHoldTheDoubtWhenAnyBitIsTurnedOver()
     {

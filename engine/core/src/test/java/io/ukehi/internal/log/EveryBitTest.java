@@ -16,6 +16,7 @@ import io.ukehi.log.Durability;
 import io.ukehi.log.RecoveryCase;
 import io.ukehi.sim.SimDisk;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that starts holds all or acts by its policy; and there is never a log with a hole, nor an entry that was not
  * appended.
  */
+@Tag("long")
 class EveryBitTest
 {
     private static final int SEGMENT_LENGTH = 12 * 1024;

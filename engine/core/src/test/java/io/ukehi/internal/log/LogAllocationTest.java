@@ -11,6 +11,7 @@ import io.ukehi.log.Durability;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ class LogAllocationTest
     private SegmentedLog log;
     private SegmentedLog other;
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"BATCH,64", "BATCH,288", "BATCH,4096", "EVERY,64", "ASYNC,64", "ASYNC,288", "ASYNC,4096"})
     void shouldAllocateNothingWhenEntriesAreAppendedSyncedAndRead(final Durability durability, final int length)

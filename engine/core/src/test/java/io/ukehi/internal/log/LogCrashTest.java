@@ -11,6 +11,7 @@ import io.ukehi.sim.SimDiskFaults;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -220,6 +221,7 @@ class LogCrashTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("storiesOfSyncedLogs")
     void shouldKeepWhatWasDurableWhenPowerGoesAtAnyOperation(final Story story, final Durability durability)
@@ -284,6 +286,7 @@ class LogCrashTest
         found.afterKill().open().afterPowerCut(random).open();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("storiesOfSyncedLogs")
     void shouldKeepWhatWasFoundWhenTheProcessDiesAndThenThePowerGoes(final Story story, final Durability durability)
@@ -302,6 +305,7 @@ class LogCrashTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("storiesOfSyncedLogs")
     void shouldKeepWhatWasDurableWhenRecoveryLosesPowerToo(final Story story, final Durability durability)

@@ -13,6 +13,7 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ class LogFlusherThreadTest
     private Path directory;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Durability.class)
     void shouldHoldWhatItShouldWhenTruncatedWhileTheFlusherIsAtWork(final Durability durability) throws Exception

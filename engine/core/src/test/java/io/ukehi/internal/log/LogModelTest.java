@@ -7,6 +7,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Random histories of a log beside a plain list, with processes killed and power lost at any moment, in recovery too. A
  * failure names its seed: {@code -Dukehi.log.seed=N} runs that one alone, {@code -Dukehi.log.seeds=N} more of them.
  */
+@Tag("long")
 class LogModelTest
 {
     private static final int SEEDS = Integer.getInteger("ukehi.log.seeds", 20);

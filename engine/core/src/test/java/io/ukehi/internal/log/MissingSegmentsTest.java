@@ -17,6 +17,7 @@ import io.ukehi.sim.SimDisk;
 import io.ukehi.sim.SimDiskFaults;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -201,6 +202,7 @@ class MissingSegmentsTest
         return harness;
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Durability.class)
     void shouldBeginAnewWhereverAFirstStartWasCutShort(final Durability durability)

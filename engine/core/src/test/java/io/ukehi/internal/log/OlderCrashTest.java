@@ -12,6 +12,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.sim.SimDisk;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,6 +72,7 @@ class OlderCrashTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("fixturesAndLevels")
     void shouldKeepWhatWasDurableWhenPowerGoesAtAnyOperation(final String name, final Durability level)
@@ -105,6 +107,7 @@ class OlderCrashTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("fixturesAndLevels")
     void shouldKeepWhatWasDurableWhenRecoveryLosesPowerToo(final String name, final Durability level)

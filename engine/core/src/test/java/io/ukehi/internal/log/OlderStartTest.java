@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -200,6 +201,7 @@ class OlderStartTest
         assertEquals(501, harness.log.firstIndex());
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldNeverHoldAGapWhateverIsDamagedAndUnderWhateverPolicy(final String name)

@@ -14,6 +14,7 @@ import io.ukehi.sim.SimDiskFaults.Fate;
 import io.ukehi.sim.SimDiskFaults.Operation;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -225,6 +226,7 @@ class SpareSegmentsTest
     }
 
     /** Power may fail at any operation, and old content of the reused files may return. */
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Durability.class)
     void shouldHoldWhatItHeldWhenPowerGoesWhileSegmentsAreRecycled(final Durability durability)
@@ -358,7 +360,7 @@ class SpareSegmentsTest
             purge(harness, 2);
             fill(harness, 60);
             final StorageException ex = assertThrows(StorageException.class, reader::report);
-            assertTrue(ex.getMessage().contains("begin again"), ex.getMessage());
+            assertTrue(ex.getMessage().contains("try again"), ex.getMessage());
         }
     }
 }

@@ -76,7 +76,7 @@ public final class RecordingOperator implements ClusterListener
     }
 
     @Override
-    public void onWitnessesAwaited(final int[] ids, final long timeoutNs)
+    public void onVotersAwaited(final int[] ids, final long timeoutNs)
     {
         heard.add("witnesses " + Arrays.toString(ids) + " for " + timeoutNs);
     }

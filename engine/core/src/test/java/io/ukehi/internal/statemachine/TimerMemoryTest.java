@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ukehi.statemachine.SnapshotTask;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,7 @@ class TimerMemoryTest
         assertSetIsWithinItsBound();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void shouldKeepItsOrderWhenRangesAreFilledAndThinnedOut(final long seed)
@@ -110,6 +112,7 @@ class TimerMemoryTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldComeCloseToTheBoundWhenAllTimersAreReplacedDuringASnapshot()
     {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -180,6 +181,7 @@ class TimersTest
         assertTrue(calls > 10, "calls " + calls);
     }
 
+    @Tag("long")
     @Test
     void shouldTakeFiftyBytesForATimerAndAllocateNothingLaterWhenAMillionArePending()
     {
@@ -216,6 +218,7 @@ class TimersTest
     }
 
     /** Time-outs: each request has one, and most are cancelled. */
+    @Tag("long")
     @Test
     void shouldUseMemoryAgainWhenFewTimersOfManyStay()
     {

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ class HttpEndpointTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldGiveABackupMoreTimeThanAnotherRequest() throws Exception
     {
@@ -384,6 +386,7 @@ class HttpEndpointTest
         assertEquals(401, ask("POST", "/admin/step-down", "Authorization", "bearer A token of a test").statusCode());
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"GET /status HTTP/1.1\r\nX: a", "GET /status HTTP/1.1\r\nContent-Length: 9\r\n\r\n"})
     void shouldAnswerProbesWhileOtherRequestsAreUnfinished(final String unfinished) throws Exception

@@ -176,6 +176,7 @@ class AeronPeersTest extends PeerLinkTest
     }
 
     /** A leader with other settings may have taken what this one has to pass on. */
+    @Tag("long")
     @Test
     void shouldGetLongerTermsForALongerMessage() throws IOException
     {
@@ -228,6 +229,7 @@ class AeronPeersTest extends PeerLinkTest
         assertEquals(5, one.errors.size(), one.errors::toString);
     }
 
+    @Tag("long")
     @Test
     void shouldTakeAnotherPublicationForOneThatWasClosed() throws IOException
     {
@@ -270,6 +272,7 @@ class AeronPeersTest extends PeerLinkTest
         assertFalse(one.peers.isConnected(3));
     }
 
+    @Tag("long")
     @Test
     void shouldAllocateNothingInTheSteadyState() throws IOException
     {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientAdapterTest
@@ -302,6 +303,7 @@ class ClientAdapterTest
     }
 
     /** Valid checksum, right cluster and group, nonsense everywhere else: taken or dropped, never an exception. */
+    @Tag("long")
     @Test
     void shouldNeverThrowOnForgedMessages()
     {

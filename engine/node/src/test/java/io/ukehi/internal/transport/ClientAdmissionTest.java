@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.aeron.DropReason;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class ClientAdmissionTest extends FrontendTest
         shouldHear(fourth, "connected 1 SESSION_LIMIT node 2 leader -1 term 0");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldTellItsStatusToWhoeverAsks(final boolean isIpc)

@@ -20,6 +20,7 @@ import io.ukehi.internal.assertion.Invariant;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -241,6 +242,7 @@ class ClientFrontendTest extends FrontendTest
         assertEquals(0, harness.frontend.sessionCount());
     }
 
+    @Tag("long")
     @Test
     void shouldEndASessionWhenItsClientSaysSo()
     {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.aeron.ChannelUri;
 import io.ukehi.internal.aeron.GroupStreams;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +127,7 @@ class ClientResponseChannelTest
         assertNull(ClientResponseChannel.accept("aeron:ipc", INGRESS_STREAM_ID + 1, ingress, TERM_LENGTH));
     }
 
+    @Tag("long")
     @Test
     void shouldNeverThrowWhateverTheText()
     {

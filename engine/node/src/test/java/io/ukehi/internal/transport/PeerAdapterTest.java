@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerAdapterTest extends PeerMessageTest
@@ -292,6 +293,7 @@ class PeerAdapterTest extends PeerMessageTest
         assertEquals(List.of(), handler.lines);
     }
 
+    @Tag("long")
     @Test
     void shouldNeverThrowWhenGarbageIsSealedAndAddressed()
     {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PeerReturnTest extends PeerLinkTest
 {
+    @Tag("long")
     @Test
     void shouldReachAPeerThatStartsLate() throws IOException
     {
@@ -42,6 +43,7 @@ class PeerReturnTest extends PeerLinkTest
         shouldReachAPeerAgainAfter(0);
     }
 
+    @Tag("long")
     @Test
     void shouldReachAPeerAgainThatWasAway() throws IOException
     {
@@ -137,6 +139,7 @@ class PeerReturnTest extends PeerLinkTest
         assertEquals(List.of(line(heartbeat(1, 1, 777, 1))), stuck.handler.lines);
     }
 
+    @Tag("long")
     @Test
     void shouldReportANameThatDoesNotResolveAndTryAgain() throws IOException
     {
@@ -162,6 +165,7 @@ class PeerReturnTest extends PeerLinkTest
         awaitConnected(one, two);
     }
 
+    @Tag("long")
     @Test
     void shouldReportAPortThatIsTakenAndTryAgain() throws IOException
     {

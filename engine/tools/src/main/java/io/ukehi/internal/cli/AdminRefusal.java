@@ -23,7 +23,7 @@ final class AdminRefusal
             case WOULD_LOSE_QUORUM -> "the cluster could lose its quorum";
             case NOT_CAUGHT_UP -> "the new voter did not catch up in time, and stays a learner: try again";
             case STOPPED -> "the member stopped before the outcome was known: see \"ukehi members\"";
-            case INVALID -> "that cannot be";
+            case INVALID -> "the request is invalid";
             case UNKNOWN -> "refused: " + AdminCode.NULL_VAL;
             default -> "refused: " + code;
         };

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher says nothing when the training fails, so it would go unnoticed. */
 @Tag("process")
+@Tag("long")
 class AotTrainingTest
 {
     @Test

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class BridgeCommandTest
         return process.waitFor() + " " + output;
     }
 
+    @Tag("long")
     @Test
     void shouldLoadAllCommandsWithoutAeronClusterAndSayWhichOneNeedsIt() throws Exception
     {

@@ -86,6 +86,7 @@ class GroupCommandsTest
         return Tool.run(expectedCode, all.toArray(String[]::new));
     }
 
+    @Tag("long")
     @Test
     void shouldFindTheGroupOfAKey()
     {
@@ -109,6 +110,7 @@ class GroupCommandsTest
         return new ClientContext().embeddedDriver(true).endpoints(endpoints);
     }
 
+    @Tag("long")
     @Test
     void shouldRefuseAWrongNumberOfGroups()
     {
@@ -122,6 +124,7 @@ class GroupCommandsTest
         assertEquals("", run(0, "scan"));
     }
 
+    @Tag("long")
     @Test
     void shouldFindTheOnlyGroupByItsId()
     {
@@ -133,6 +136,7 @@ class GroupCommandsTest
         assertTrue(run(0, "status", "--group", "5").contains(" leader "));
     }
 
+    @Tag("long")
     @Test
     void shouldImportScanExportAndDeleteInAllGroups()
     {
@@ -156,6 +160,7 @@ class GroupCommandsTest
         assertEquals("", run(0, "export"));
     }
 
+    @Tag("long")
     @Test
     void shouldEmptyOnlyTheGroupOfTheSetting()
     {
@@ -174,6 +179,7 @@ class GroupCommandsTest
         assertEquals("a\t1\n", run(0, "scan"));
     }
 
+    @Tag("long")
     @Test
     void shouldKeepAKeyThatIsWrittenWhileOthersAreDeleted() throws Exception
     {
@@ -192,6 +198,7 @@ class GroupCommandsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldFollowAllGroups() throws Exception
     {
@@ -232,6 +239,7 @@ class GroupCommandsTest
         assertTrue(run(0, "top", "--count", "1").contains("\ngroup 1\n"));
     }
 
+    @Tag("long")
     @Test
     void shouldBackUpAndRestoreAllGroups() throws Exception
     {
@@ -254,6 +262,7 @@ class GroupCommandsTest
         Tool.run(1, "backup", "--check", file.toString());
     }
 
+    @Tag("long")
     @Test
     void shouldNotBeginALostGroupAnewInSilence() throws Exception
     {
@@ -298,6 +307,7 @@ class GroupCommandsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldKnowTheSettingsOfThisMachinesMember() throws Exception
     {

@@ -212,6 +212,7 @@ class LauncherTest
         assertTrue(said.contains("went on") || said.contains("no JDK of at least 21 was found"), said);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "UKEHI_JAVA_OPTS, -XX:+UseZGC, +UseZGC",

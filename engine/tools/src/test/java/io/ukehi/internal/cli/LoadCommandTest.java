@@ -106,6 +106,7 @@ class LoadCommandTest
             .getJSONArray("members").getJSONObject(0).getLong("appliedIndex");
     }
 
+    @Tag("long")
     @Test
     void shouldTimeEachRequestAndLeaveTheStoreAsItWas() throws IOException
     {
@@ -125,6 +126,7 @@ class LoadCommandTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldMeasureAnEchoAndReportIt() throws IOException
     {
@@ -142,6 +144,7 @@ class LoadCommandTest
         assertTrue(Tool.run(1, "load", "report", both + ".svg", "--save", file).contains("is no result of a load"));
     }
 
+    @Tag("long")
     @Test
     void shouldSendNothingToAnotherStateMachine()
     {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class UkehiToolTest
         assertTrue(script.contains("recover-quorum") && script.contains("--consistency"), script);
     }
 
+    @Tag("long")
     @Test
     void shouldHelpWhenAskedInWords()
     {
@@ -120,6 +122,7 @@ class UkehiToolTest
             .contains("there is no file or directory " + directory.resolve("none")));
     }
 
+    @Tag("long")
     @Test
     void shouldTellWhoDoesNotAnswerWhenThereIsNoCluster() throws Exception
     {

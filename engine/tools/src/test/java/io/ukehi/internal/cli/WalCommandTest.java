@@ -1,7 +1,7 @@
 package io.ukehi.internal.cli;
 
-import static io.ukehi.internal.log.OlderFixtures.resource;
 import static io.ukehi.internal.cli.Tool.run;
+import static io.ukehi.internal.log.OlderFixtures.resource;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,7 +144,7 @@ class WalCommandTest
     @Test
     void shouldVerifyWithoutAnExitCodeWhenNothingIsDamaged()
     {
-        assertTrue(run(0, "wal", "verify", directory.toString()).contains("valid: "));
+        assertTrue(run(0, "wal", "verify", directory.toString()).contains("sound: "));
         assertTrue(run(0, "wal", "verify", resource("v2").toString()).contains("entries 1 to 60"));
     }
 
@@ -446,6 +447,7 @@ class WalCommandTest
         assertEquals(new HardStateFile.HardState(true, 2, 13, 0), WalReader.inspect(target).hardState());
     }
 
+    @Tag("long")
     @Test
     void shouldKeepTermAndVoteOfTheCopyThatIsValid() throws IOException
     {

@@ -100,7 +100,7 @@ public final class ReaddressCommand implements Callable<Integer>
         }
         if (!problems.isEmpty())
         {
-            throw new IllegalStateException("that cannot be:\n  " + String.join("\n  ", problems));
+            throw new IllegalStateException("invalid request:\n  " + String.join("\n  ", problems));
         }
         return endpoints;
     }

@@ -95,7 +95,7 @@ public final class RestoreCommand implements Callable<Integer>
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalStateException("that cannot be:\n  " + ex.getMessage());
+            throw new IllegalStateException("invalid request:\n  " + ex.getMessage());
         }
     }
 

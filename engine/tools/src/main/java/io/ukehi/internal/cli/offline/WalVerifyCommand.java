@@ -36,7 +36,8 @@ final class WalVerifyCommand implements Callable<Integer>
         output.explain();
         WalText.faults(report, System.out);
         policy.rehearse(directory, report, System.out);
-        output.print((report.isValid() ? "valid: " : "damaged: ") + report.segments().size() +
+        // Scripts look for these two words.
+        output.print((report.isValid() ? "sound: " : "damaged: ") + report.segments().size() +
             " segments, entries " + WalText.entries(report), WalText.values(report));
         return report.isValid() ? 0 : 1;
     }

@@ -16,6 +16,7 @@ import io.ukehi.log.WalFault;
 import io.ukehi.sim.SimDisk;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class OlderLogTest
             mixed.stream().map(SegmentReport::format).toList());
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldFindEveryFlippedBit(final String name)

@@ -25,7 +25,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * answers are <b>required</b>: by a setting, or because the directory is known to be a copy, or is new in a cluster
  * that has begun.
  */
-final class Witnesses
+final class OldCopyCheck
 {
     /** The operator hears of a wait after this many intervals between introductions. Every start has a shorter one. */
     private static final int QUIET_INTERVALS = 5;
@@ -57,7 +57,7 @@ final class Witnesses
     private boolean isReported;
     private long sinceNs;
 
-    Witnesses(final RaftState state)
+    OldCopyCheck(final RaftState state)
     {
         this.state = state;
     }
@@ -206,7 +206,7 @@ final class Witnesses
             Role.FOLLOWER == state.role() && waitedNs >= QUIET_INTERVALS * state.config.introductionIntervalNs)
         {
             isReported = true;
-            state.cluster.onWitnessesAwaited(awaited(), isRequired ? 0 : state.config.witnessTimeoutNs);
+            state.cluster.onVotersAwaited(awaited(), isRequired ? 0 : state.config.witnessTimeoutNs);
             state.become(state.role(), state.leaderId());
         }
     }

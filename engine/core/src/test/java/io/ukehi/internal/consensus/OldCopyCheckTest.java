@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 of three starts with two entries of term 1. Its directory knows the first runs of the others. */
-class WitnessesTest
+class OldCopyCheckTest
 {
     private static final long TIMEOUT_NS = 10_000 * MS;
 
