@@ -56,6 +56,7 @@
         <slf4j.version>2.0.17</slf4j.version>
         <!-- Agrona's buffers and Aeron need this package. The launcher and the tests also open sun.nio.ch, for faster sockets. -->
         <jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.opens>
+        <test.jit/>
         <test.jvm.args>-Xmx2g -XX:+UseParallelGC -Dukehi.coverage.marks=true -Dukehi.stages=7</test.jvm.args>
     </properties>
 
@@ -128,7 +129,7 @@
                     <configuration>
                         <!-- A media driver writes its whole file of counters when it starts: 40 MiB by default. -->
                         <argLine>${jvm.opens} --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
-                            -Daeron.counters.buffer.length=1m ${test.jvm.args}</argLine>
+                            -Daeron.counters.buffer.length=1m ${test.jit} ${test.jvm.args}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                     </configuration>
                 </plugin>
@@ -294,12 +295,16 @@
             <!-- Without further options, tests with this tag are left out. A test that is asked for by name always runs. -->
             <id>short</id>
             <activation><property><name>!test</name></property></activation>
-            <properties><excludedGroups>long</excludedGroups><forkCount>2</forkCount></properties>
+            <properties>
+                <excludedGroups>long</excludedGroups><forkCount>2</forkCount>
+                <!-- These tests end before the JVM's second compiler has paid for itself. -->
+                <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+            </properties>
         </profile>
         <profile>
             <!-- All tests, and a short run of jcstress (see the benchmarks). With -Dgroups=long, only those left out above. -->
             <id>stress</id>
-            <properties><excludedGroups/><forkCount>1</forkCount></properties>
+            <properties><excludedGroups/><forkCount>1</forkCount><test.jit/></properties>
         </profile>
     </profiles>
 </project>

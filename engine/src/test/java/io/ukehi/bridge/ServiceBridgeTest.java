@@ -280,6 +280,7 @@ class ServiceBridgeTest
         }, 1, seeds, 10_000);
     }
 
+    @Tag("long")
     @Test
     void shouldRunInTheSimulator()
     {
@@ -303,6 +304,7 @@ class ServiceBridgeTest
         assertThrows(AssertionError.class, () -> simulate(ScriptedService::new, 4, List.of("leaders-timer"), false));
     }
 
+    @Tag("long")
     @Test
     void shouldLetTheSimulatorFindASnapshotThatLeavesSomethingOut()
     {

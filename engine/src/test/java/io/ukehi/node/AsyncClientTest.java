@@ -357,6 +357,7 @@ class AsyncClientTest
         awaitNoClientThread(before);
     }
 
+    @Tag("long")
     @Test
     void shouldRunTheFirstProgramOfThePage(@TempDir final Path classes) throws Exception
     {

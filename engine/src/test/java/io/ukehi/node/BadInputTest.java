@@ -110,6 +110,7 @@ class BadInputTest
         return counts;
     }
 
+    @Tag("long")
     @Test
     void shouldCountAndDropWhatIsNotForItOrNotValid() throws Exception
     {

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class ClientBudgetTest
         assertArrayEquals(value, store.get(new byte[1]));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {1408, 16 * 1024})
     void shouldSpendLittleOnAClientThatCanStillUseLongValues(final int mtuLength) throws IOException
@@ -128,6 +130,7 @@ class ClientBudgetTest
         assertEquals(0, streamsLength());
     }
 
+    @Tag("long")
     @Test
     void shouldLeaveRoomForNewClientsHoweverManyReleasedOnesCome() throws IOException
     {

@@ -30,6 +30,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ class FailingQueryTest
         CloseHelper.close(cluster);
     }
 
+    @Tag("long")
     @Test
     void shouldTellClientsWhyAndAskNoOtherMemberWhenAQueryThrows() throws Exception
     {

@@ -109,6 +109,7 @@ class LogSubscriberTest
         });
     }
 
+    @Tag("long")
     @Test
     void shouldDeliverWhatIsInTheLogAndThenWhatComesAndGoOnThereLater() throws Exception
     {

@@ -116,6 +116,7 @@ class NodeDamageTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldNameThePlaceAndChangeNothingWhenItRefuses() throws Exception
     {
@@ -140,6 +141,7 @@ class NodeDamageTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(CorruptionPolicy.class)
     void shouldRefuseWhateverIsSetWhenThereIsNobodyToRepairItFrom(final CorruptionPolicy policy) throws Exception

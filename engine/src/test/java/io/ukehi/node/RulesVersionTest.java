@@ -146,6 +146,7 @@ class RulesVersionTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldKeepTheVersionWhenAMemberGoesOnAlone() throws Exception
     {
@@ -173,6 +174,7 @@ class RulesVersionTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldBeginWithTheVersionOfTheProgram() throws Exception
     {

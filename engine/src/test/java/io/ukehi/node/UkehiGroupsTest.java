@@ -245,6 +245,7 @@ class UkehiGroupsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldServeEachGroupOverHttp() throws Exception
     {

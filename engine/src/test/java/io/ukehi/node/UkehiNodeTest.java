@@ -24,6 +24,7 @@ class UkehiNodeTest
     @TempDir
     private Path directory;
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(Durability.class)
     void shouldAnswerAndKeepEverythingWhenAllNodesStartAgain(final Durability durability) throws Exception

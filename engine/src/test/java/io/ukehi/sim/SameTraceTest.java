@@ -43,6 +43,7 @@ class SameTraceTest
             seed -> assertEquals(TraceDigest.of(seed, EVENTS), TraceDigest.of(seed, EVENTS)));
     }
 
+    @Tag("long")
     @Test
     void shouldLiveThroughOtherEventsWhenTheSeedIsAnother()
     {

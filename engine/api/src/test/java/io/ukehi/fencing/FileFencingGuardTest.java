@@ -119,6 +119,7 @@ class FileFencingGuardTest
     }
 
     /** Power goes before each write and fsync of a run; of what was not fsynced any subset of bytes is left. */
+    @Tag("long")
     @Test
     void shouldKnowAllThatItAcceptedWhenPowerGoesAtAnyOperation() throws IOException
     {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the page about backups tells an operator to do brings the data back. */
 @Tag("aeron")
 @Timeout(120)
+@Tag("long")
 class BackupPageTest
 {
     private final int[] ports = FreePorts.pick(6);

@@ -257,6 +257,7 @@ class StoreCommandsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldSayThatThereAreMoreKeysThanItPrints()
     {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -106,6 +107,7 @@ class CorruptionPolicyTest
         return last;
     }
 
+    @Tag("long")
     @Test
     void shouldKeepWhatLiesBeforeTheDamageWhenAnyByteIsWrong()
     {

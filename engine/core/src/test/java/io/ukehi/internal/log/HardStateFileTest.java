@@ -16,6 +16,7 @@ import io.ukehi.sim.SimDiskFaults.Operation;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class HardStateFileTest
     /**
      * The story of a node that takes part in elections; the record being written when power goes may be there or not.
      */
+    @Tag("long")
     @Test
     void shouldNeverGoBackNorInventAVoteWhenPowerGoesAtAnyOperation()
     {

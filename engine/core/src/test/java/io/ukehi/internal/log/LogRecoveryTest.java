@@ -16,6 +16,7 @@ import io.ukehi.sim.SimDisk;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -187,6 +188,7 @@ class LogRecoveryTest extends RecoveryTest
         assertDamaged(damaged(copy -> copy.overwrite(SECOND, from, new byte[8 * 1024 - from])), THIRD, SECOND, "ends");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"wal-00000000.seg", "wal-00000001.seg", "wal-00000002.seg"})
     void shouldRefuseWhenAnyBitOfAHeadersIdentityIsWrong(final String name)

@@ -123,6 +123,7 @@ class OlderCrashTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("fixturesAndLevels")
     void shouldGoOnFromAnyPointOfARecoveryThatSetsDamageAside(final String name, final Durability level)

@@ -136,6 +136,7 @@ class OlderStartTest
         assertEquals(0, live.frameCrcAt(0));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("fixturesAndLevels")
     void shouldTruncateIntoItByReplacingWhatHasToGo(final String name, final Durability level)

@@ -131,6 +131,7 @@ class UnreadableSegmentTest
         assertTrue(damaged >= firstOfSecond && damaged < lastIndex);
     }
 
+    @Tag("long")
     @Test
     void shouldActByThePolicyWhenTheDiskCannotReadASegmentAtAStart() throws Exception
     {

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -225,6 +226,7 @@ class SnapshotStoreTest
         assertEquals(10, Snapshots.newestOn(disk));
     }
 
+    @Tag("long")
     @Test
     void shouldNoticeEveryBitThatMatters()
     {

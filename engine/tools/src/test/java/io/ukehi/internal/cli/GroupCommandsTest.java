@@ -223,6 +223,7 @@ class GroupCommandsTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldPrintTheStatusOfAllGroups()
     {
@@ -278,6 +279,7 @@ class GroupCommandsTest
         assertTrue(errors.getFirst().contains("group-1 has no data"), errors.toString());
     }
 
+    @Tag("long")
     @Test
     void shouldKeepToTheNamedClusterAlsoOverHttp()
     {

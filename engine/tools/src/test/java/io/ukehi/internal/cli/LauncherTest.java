@@ -201,6 +201,7 @@ class LauncherTest
     }
 
     /** As cron and systemd start it. Whether this machine has a JDK where the launcher looks is not known. */
+    @Tag("long")
     @Test
     void shouldLookForAJdkWithoutAHome() throws Exception
     {

@@ -186,6 +186,7 @@ class LoadCommandTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldKeepOneInFlightWhenACommandThatTimedOutComesBack()
     {
@@ -265,6 +266,7 @@ class LoadCommandTest
         assertTrue(said.contains(remedy), said);
     }
 
+    @Tag("long")
     @Test
     void shouldKeepEchoAndStoreOutOfEachOthersDirectory() throws IOException
     {

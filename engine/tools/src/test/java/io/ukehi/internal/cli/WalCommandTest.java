@@ -260,6 +260,7 @@ class WalCommandTest
         run(2, "wal", "verify", directory.toString(), "--policy", "hope");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldSayThatANodeStartsOnOlderDirectories(final String name) throws IOException

@@ -87,6 +87,7 @@ class OlderLogTest
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v2", "v1-then-v2"})
     void shouldTellATornTailWhereverTheLastSegmentWasTruncated(final String name)
