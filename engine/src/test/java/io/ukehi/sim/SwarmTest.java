@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The quick test runs fixed seeds. The long one chooses new seeds at random and prints the first.
+ * One test runs fixed seeds. The other chooses new seeds at random and prints the first.
  * {@code ukehi.sim.seed} sets the first seed, {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of
  * each.
  */
@@ -32,13 +32,15 @@ class SwarmTest
      * disk for long enough; to have come past a snapshot while it is received takes entries that were on their way for
      * long; and few voters stay in doubt for as long as a change of the members waits for them. Two nodes seldom claim
      * one id for long enough, run ids and identities keep most forked logs away, and all simulated nodes are of one
-     * version.
+     * version. A command is committed twice in fewer than one of 2,000 worlds, because the leader drops nearly all
+     * repetitions.
      */
     private static final Set<CoverageMark> ELSEWHERE = EnumSet.of(
         CoverageMark.DETACHED_SET_ASIDE, CoverageMark.ENTRY_REPAIRED, CoverageMark.SLOW_DISK_LEADER_GIVES_WAY,
         CoverageMark.SNAPSHOT_CHUNK_LOST, CoverageMark.SNAPSHOT_TOO_OLD, CoverageMark.SNAPSHOT_NOT_NEEDED,
         CoverageMark.SNAPSHOT_LET_GO, CoverageMark.QUORUM_IN_DOUBT, CoverageMark.MEMBER_CLAIMED,
-        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY);
+        CoverageMark.LOG_FORKED, CoverageMark.IDENTITY_GIVEN_LATER, CoverageMark.FULL_DISK_LEADER_GIVES_WAY,
+        CoverageMark.COMMAND_COMMITTED_TWICE);
 
     private static Swarm run(final long base, final long seeds)
     {

@@ -85,7 +85,7 @@ public final class ClientStreams
     private final AtomicLong membersLength = new AtomicLong();
     private final Recent opening = new Recent(OPENING_NS);
     /**
-     * Reserves room for the reply streams that clients of released versions will soon want, because their own streams
+     * Reserves room for the reply streams that clients of 0.3.0 and before will soon want, because their own streams
      * were admitted.
      */
     private final Recent connecting = new Recent(CONNECTING_NS);
@@ -198,7 +198,8 @@ public final class ClientStreams
             return true;
         }
         final long length = TermLengths.streamLength(termLength);
-        // Otherwise the requests of many released clients could leave no room for the replies to any of them.
+        // Otherwise the requests of many clients of 0.3.0 and before could leave no room for the replies to any of
+        // them.
         final long replyLength = isReleased(termLength, need) ? length : 0;
         final String obstacle = termLength > maxTermLength ?
             "its term buffers may have at most " + maxTermLength / KIB +

@@ -22,7 +22,7 @@ import io.ukehi.internal.raft.Introduction;
  * An image of a running member has had the known run. A leader recognizes it by a log that ends before what that run
  * acknowledged. {@link OldCopyCheck} keeps a copy from voting while the members that could recognize it are down.
  * <p>
- * An older version has no run ids, and sends 0. Its messages are accepted.
+ * Release 0.1.0 has no run ids, and sends 0. Its messages are accepted.
  */
 final class RunIds
 {

@@ -371,7 +371,7 @@ public final class Configuration
         return of(id).isDemoted;
     }
 
-    /** Identity of the cluster; 0 if it has none, as those that began with an older version. */
+    /** Identity of the cluster; 0 if it has none, as those that began with 0.1.0. */
     public long identity()
     {
         return cluster.identity;

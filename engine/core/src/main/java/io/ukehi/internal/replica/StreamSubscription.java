@@ -72,7 +72,7 @@ final class StreamSubscription
         this.position = position;
     }
 
-    /** From where on the client needs data. */
+    /** The position from which the client needs data. */
     long position()
     {
         return position;

@@ -247,7 +247,7 @@ public final class Sessions
      *   session time | cluster time | term          of the last entry applied; 8 bytes each, all little-endian
      *   for each session, by id:
      *     id | client id | timeout | last active | first unanswered | last sequence      8 bytes each
-     *       (the timeout is negative if the state machine has closed the session; the released versions never do)
+     *       (the timeout is negative if the state machine has closed the session; 0.2.0 and before never do)
      *     reply limit | reply bytes limit                                                4 bytes each
      *     a {@link SessionOwner} if it has one. Then first unanswered is negated, which older versions refuse
      *     for each reply from first unanswered to last sequence:

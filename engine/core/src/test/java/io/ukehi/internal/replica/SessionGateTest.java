@@ -228,11 +228,17 @@ class SessionGateTest
     private long propose(
         final long clientId, final long sessionId, final long sequence, final long firstUnanswered, final int length)
     {
+        return replica.gate().propose(clientId, command(sessionId, sequence, firstUnanswered, length), 0, 24 + length);
+    }
+
+    private static UnsafeBuffer command(
+        final long sessionId, final long sequence, final long firstUnanswered, final int length)
+    {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[24 + length]);
         payload.putLong(0, sessionId, LITTLE_ENDIAN);
         payload.putLong(8, sequence, LITTLE_ENDIAN);
         payload.putLong(16, firstUnanswered, LITTLE_ENDIAN);
-        return replica.gate().propose(clientId, payload, 0, 24 + length);
+        return payload;
     }
 
     private long propose(final long sessionId, final long sequence)
@@ -265,6 +271,20 @@ class SessionGateTest
         assertEquals(SessionGate.DONE, propose(session, 1), "the client has said that it has the reply");
         assertEquals(List.of("reply 1: 1", "again 1: 1", "reply 2: 2", "again 2: 2"), told);
         assertEquals(2, counter.count);
+    }
+
+    /** The gate drops nearly all repetitions, so this test appends one without it. */
+    @Test
+    void shouldApplyACommandOnceWhenItIsCommittedTwice()
+    {
+        final long session = open(ALICE);
+        final UnsafeBuffer command = command(session, 1, 1, 8);
+        assertTrue(propose(session, 1) > 0);
+        final long secondIndex = replica.raft().propose(EntryType.SESSION_COMMAND, command, 0, command.capacity());
+        cycle();
+        assertEquals(secondIndex, replica.appliedIndex());
+        assertEquals(List.of("reply 1: 1", "again 1: 1"), told);
+        assertEquals(1, counter.count);
     }
 
     @Test
