@@ -79,6 +79,8 @@ fi
 sample src/site/markdown/client.md | sed "s/\"1=host1.*\"/\"$(clients 1)\"/" > client/Send.java
 UKEHI_MEMBER_ID=1 UKEHI_MEMBERS=$(members 1) UKEHI_DATA_DIR=1 source/ukehi node --echo > 1.log 2>&1 &
 pids[1]=$!
+# An echo has a cluster id of its own, so that no client of the store reaches it by mistake.
+export UKEHI_CLIENT_CLUSTER_ID=-7
 if timeout 60 "$jdk/bin/java" --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -cp 'client/target/dependency/*' \
     client/Send.java > client.txt 2>&1 && grep -qx hello client.txt
 then
