@@ -121,7 +121,7 @@
                                     <fileset dir="bridge/src/main/java"/>
                                     <fileset dir="tools/src/main/java"/>
                                 </sync>
-                                <!-- Scripts put whatever jars they find here on the class path. -->
+                                <!-- Scripts put every jar of these directories on the class path. -->
                                 <delete>
                                     <fileset dir="${project.build.directory}" includes="ukehi-*.jar,lib/ukehi-*.jar"
                                              excludes="**/*-${project.version}.jar,*-${project.version}-tests.jar,*-${project.version}-sources.jar"/>

@@ -27,7 +27,7 @@ public record Position(long history, long index, long number)
         }
     }
 
-    /** The position of a log index or a revision, in any history. The index 0 means whatever comes next. */
+    /** The position of a log index or a revision, in any history. The index 0 means "from now on". */
     public static Position ofIndex(final long index)
     {
         return new Position(0, index, 0);

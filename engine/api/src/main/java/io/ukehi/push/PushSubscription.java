@@ -15,7 +15,7 @@ public interface PushSubscription extends AutoCloseable
     /**
      * The position at which a later subscription to the topic resumes. Inside a listener it points after the current
      * message. Unlike {@link #nextNumber()}, it names the cluster's history. While {@link #nextNumber()} is 0, the
-     * position also means whatever comes next.
+     * position also means "from now on".
      */
     default Position position()
     {

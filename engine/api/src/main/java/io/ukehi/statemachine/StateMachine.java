@@ -90,7 +90,7 @@ public interface StateMachine
 
     /**
      * The highest state machine version that this program knows. Raise it when the same commands would lead to a
-     * different state, reply or snapshot than before, and keep the behaviour of the earlier versions. The node calls
+     * different state, reply or snapshot than before, and keep the code for each lower version. The node calls
      * this method once, first.
      * <p>
      * While a cluster is upgraded, old and new programs work together. So the cluster uses the highest version that all

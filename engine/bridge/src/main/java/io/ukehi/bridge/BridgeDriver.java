@@ -25,8 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Provides the Aeron client of a service, and whatever else the service expects in its context. Services write and read
- * snapshots through final classes of Aeron, which need a media driver.
+ * Provides the Aeron client of a service, and the other objects that the service expects in its context. Services write
+ * and read snapshots through final classes of Aeron, which need a media driver.
  */
 final class BridgeDriver implements AutoCloseable
 {
