@@ -32,8 +32,8 @@ class SwarmTest
      * disk for long enough; to have come past a snapshot while it is received takes entries that were on their way for
      * long; and few voters stay in doubt for as long as a change of the members waits for them. Two nodes seldom claim
      * one id for long enough, run ids and identities keep most forked logs away, and all simulated nodes are of one
-     * version. A command is committed twice in fewer than one of 2,000 worlds, because the leader drops nearly all
-     * repetitions.
+     * version. The leader drops repeated commands before it proposes them, so even 10,000 worlds may never apply an
+     * entry as a repetition.
      */
     private static final Set<CoverageMark> ELSEWHERE = EnumSet.of(
         CoverageMark.DETACHED_SET_ASIDE, CoverageMark.ENTRY_REPAIRED, CoverageMark.SLOW_DISK_LEADER_GIVES_WAY,

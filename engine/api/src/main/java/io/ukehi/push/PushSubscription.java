@@ -14,8 +14,9 @@ public interface PushSubscription extends AutoCloseable
 
     /**
      * The position at which a later subscription to the topic resumes. Inside a listener it points after the current
-     * message. Unlike {@link #nextNumber()}, it names the cluster's history. While {@link #nextNumber()} is 0, the
-     * position also means "from now on".
+     * message. Unlike {@link #nextNumber()}, it names the cluster's history. If the subscription begins with the next
+     * message, the position means "from now on" until the leader has answered, so a reader that resumes there can miss
+     * messages.
      */
     default Position position()
     {

@@ -72,7 +72,7 @@ final class Peer
         this.id = id;
     }
 
-    /** Whether a run id differs from the accepted one. Release 0.1.0 has none, and sends 0. */
+    /** Whether a run id differs from the accepted one. Release 0.1.0 sends none, which is read as 0. */
     boolean isOtherThanKnown(final long toldRunId)
     {
         return 0 != toldRunId && toldRunId != runId;

@@ -22,7 +22,7 @@ import io.ukehi.internal.raft.Introduction;
  * An image of a running member has had the known run. A leader recognizes it by a log that ends before what that run
  * acknowledged. {@link OldCopyCheck} keeps a copy from voting while the members that could recognize it are down.
  * <p>
- * Release 0.1.0 has no run ids, and sends 0. Its messages are accepted.
+ * Release 0.1.0 sends no run id, which is read as 0. Its messages are accepted.
  */
 final class RunIds
 {
@@ -95,7 +95,7 @@ final class RunIds
         peer.isIntroduced = false;
         peer.foreignIdentity = 0;
         peer.hasKeptRunning = false;
-        // A member of an older version tells neither its term nor its log.
+        // A member of 0.2.0 or before tells neither its term nor its log.
         peer.isLogShort = introduction.term > 0 && introduction.lastIndex < peer.acknowledgedIndex;
         peer.acknowledgedIndex = 0;
     }

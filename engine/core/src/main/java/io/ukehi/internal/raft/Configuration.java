@@ -371,7 +371,7 @@ public final class Configuration
         return of(id).isDemoted;
     }
 
-    /** Identity of the cluster; 0 if it has none, as those that began with 0.1.0. */
+    /** Identity of the cluster; 0 until a leader has chosen one, which waits until no member runs 0.1.0. */
     public long identity()
     {
         return cluster.identity;

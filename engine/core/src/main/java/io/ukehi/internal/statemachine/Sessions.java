@@ -249,7 +249,7 @@ public final class Sessions
      *     id | client id | timeout | last active | first unanswered | last sequence      8 bytes each
      *       (the timeout is negative if the state machine has closed the session; 0.2.0 and before never do)
      *     reply limit | reply bytes limit                                                4 bytes each
-     *     a {@link SessionOwner} if it has one. Then first unanswered is negated, which older versions refuse
+     *     a {@link SessionOwner} if it has one. Then first unanswered is negated, which 0.2.0 and before refuse
      *     for each reply from first unanswered to last sequence:
      *       index (8) | token (8) | length (4) | bytes
      * </pre>

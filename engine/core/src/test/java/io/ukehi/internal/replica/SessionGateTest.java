@@ -273,7 +273,7 @@ class SessionGateTest
         assertEquals(2, counter.count);
     }
 
-    /** The gate drops nearly all repetitions, so this test appends one without it. */
+    /** The gate drops repetitions, so this test bypasses it to append one. */
     @Test
     void shouldApplyACommandOnceWhenItIsCommittedTwice()
     {
