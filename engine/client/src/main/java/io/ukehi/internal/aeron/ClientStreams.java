@@ -173,7 +173,7 @@ public final class ClientStreams
             return refuse("to a client", termLength, need, noRoom(), nowNs);
         }
         opening.newer += length;
-        connecting.remove(isReleased(termLength, need) ? length : 0);
+        connecting.remove(needsLongTerms(termLength, need) ? length : 0);
         return true;
     }
 
@@ -200,7 +200,7 @@ public final class ClientStreams
         final long length = TermLengths.streamLength(termLength);
         // Otherwise the requests of many clients of 0.3.0 and before could leave no room for the replies to any of
         // them.
-        final long replyLength = isReleased(termLength, need) ? length : 0;
+        final long replyLength = needsLongTerms(termLength, need) ? length : 0;
         final String obstacle = termLength > maxTermLength ?
             "its term buffers may have at most " + maxTermLength / KIB +
             " KiB. Lower the client's ukehi.client.term.length" :
@@ -217,7 +217,7 @@ public final class ClientStreams
     {
         admitted.put(stream, termLength);
         accepted.newer++;
-        connecting.newer += isReleased(termLength, need) ? TermLengths.streamLength(termLength) : 0;
+        connecting.newer += needsLongTerms(termLength, need) ? TermLengths.streamLength(termLength) : 0;
     }
 
     private void advance(final long mappedLength, final long nowNs)
@@ -232,7 +232,7 @@ public final class ClientStreams
     }
 
     /** Only a client that sends and takes no parts needs long term buffers. */
-    private static boolean isReleased(final int termLength, final StreamNeed need)
+    private static boolean needsLongTerms(final int termLength, final StreamNeed need)
     {
         return termLength > TermLengths.SHORT && StreamNeed.GROWTH != need;
     }
