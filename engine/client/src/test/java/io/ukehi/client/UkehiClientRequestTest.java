@@ -62,7 +62,8 @@ class UkehiClientRequestTest extends FakeClusterTest
         final ClientTimeoutException failure = assertThrows(ClientTimeoutException.class,
             () -> UkehiClient.connect(cluster.context().connectTimeoutNs(SECONDS.toNanos(2))));
         assertTrue(failure.getMessage().matches(
-            "(?s).*member 1: reached, but no answer came back to [^ ]+:[0-9]+: .*UKEHI_CLIENT_RESPONSE_CHANNEL.*"),
+            "(?s).*member 1: reached, but no answer came back to [^ ]+:[0-9]+: " +
+            ".*ukehi.client.cluster.id.*UKEHI_CLIENT_RESPONSE_CHANNEL.*"),
             failure.getMessage());
     }
 
