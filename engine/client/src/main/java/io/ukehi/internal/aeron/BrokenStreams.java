@@ -1,13 +1,14 @@
 package io.ukehi.internal.aeron;
 
+import static io.ukehi.internal.aeron.AeronInternals.field;
+import static io.ukehi.internal.aeron.AeronInternals.method;
+
 import io.aeron.Image;
 import io.aeron.LogBuffers;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.buffer.RawLog;
 import io.aeron.logbuffer.LogBufferDescriptor;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.ErrorHandler;
@@ -90,20 +91,5 @@ public final class BrokenStreams implements ErrorHandler
                 "ended a stream with invalid frames from " + field(image, "sourceIdentity"), ex.getCause()));
             return true;
         }
-    }
-
-    private static Object field(final Object holder, final String name) throws ReflectiveOperationException
-    {
-        final Field field = holder.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(holder);
-    }
-
-    private static Method method(final Object holder, final String name, final Class<?>... parameters)
-        throws NoSuchMethodException
-    {
-        final Method method = holder.getClass().getDeclaredMethod(name, parameters);
-        method.setAccessible(true);
-        return method;
     }
 }

@@ -19,7 +19,8 @@ import org.agrona.concurrent.AgentInvoker;
  * <p>
  * A driver sends one datagram from each publication in each of its own cycles. A duty cycle under load takes many times
  * as long, so a driver that runs once in it would be the bottleneck of the node. So this class invokes it until
- * everything is sent. Only the first of these cycles reads the sockets, and {@link ReceiveEndpoint empties} them.
+ * everything is sent. Only the first of these cycles reads the sockets, and {@link ReceiveEndpoint empties} them. The
+ * further cycles run only the driver's sender, if its owner can reach that.
  */
 public final class DriverSockets
 {
@@ -45,12 +46,14 @@ public final class DriverSockets
     private final boolean isOffloading;
     /** Null if the driver's thread does not sleep. */
     private LossTimer lossTimer;
-    /** Null if the driver has its own threads. */
+    /** Both are null if the driver has its own threads. */
     private AgentInvoker invoker;
+    private AgentInvoker senderInvoker;
     /** The work that the driver has counted in this cycle although it leads to no further work, such as heartbeats. */
     private int idleWork;
     private IntConsumer onStream = streamId -> {};
     private final CompiledApart runDriver = new CompiledApart(nowNs -> invoker.invoke());
+    private final CompiledApart runSender = new CompiledApart(nowNs -> senderInvoker.invoke());
     private final CompiledApart sendWaiting = new CompiledApart(nowNs -> sendWaiting());
 
     public DriverSockets()
@@ -150,7 +153,14 @@ public final class DriverSockets
     /** Takes the invoker of the driver, which was launched with threading mode {@code INVOKER}. Returns this. */
     public DriverSockets invokedBy(final AgentInvoker driverInvoker)
     {
+        return invokedBy(driverInvoker, driverInvoker);
+    }
+
+    /** @param sender runs at least the driver's sender. */
+    DriverSockets invokedBy(final AgentInvoker driverInvoker, final AgentInvoker sender)
+    {
         invoker = driverInvoker;
+        senderInvoker = sender;
         return this;
     }
 
@@ -165,7 +175,7 @@ public final class DriverSockets
         final int work = runDriver.run();
         if (work >= LONG_DATAGRAM)
         {
-            return work + flush();
+            return work + send(runSender);
         }
         // The driver does not count what it sends again after a loss.
         sendWaiting.run();
@@ -179,25 +189,28 @@ public final class DriverSockets
      */
     public int flush()
     {
-        int workCount = 0;
-        int work;
-        int count = 0;
+        return send(runDriver);
+    }
+
+    private int send(final CompiledApart firstCycle)
+    {
         isReading = false;
         try
         {
-            do
+            int work = firstCycle.run();
+            int workCount = work;
+            for (int count = 1; count < MAX_CYCLES && work >= LONG_DATAGRAM; count++)
             {
-                work = runDriver.run();
+                work = runSender.run();
                 workCount += work;
             }
-            while (work >= LONG_DATAGRAM && ++count < MAX_CYCLES);
+            return workCount;
         }
         finally
         {
             isReading = true;
             sendWaiting.run();
         }
-        return workCount;
     }
 
     void onOpen(final DatagramChannel channel, final ReadPace pace)

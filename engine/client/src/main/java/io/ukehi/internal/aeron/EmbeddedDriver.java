@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -39,7 +40,7 @@ final class EmbeddedDriver implements AutoCloseable
     private final MediaDriver driver;
     private final HelperIdle executor;
     /** Both are null if the driver has Aeron's thread. */
-    private final AgentInvoker invoker;
+    private final SteadyInvoker invoker;
     private final DriverSockets invoked;
     /** Up to where the driver has handled commands, and up to where the executor has seen that. */
     private volatile long commandPosition;
@@ -81,7 +82,14 @@ final class EmbeddedDriver implements AutoCloseable
         }
         files = DriverFiles.map(directoryName());
         invoker = isInvoked ? new SteadyInvoker(driver.sharedAgentInvoker(), errors(), this::onWork) : null;
-        invoked = isInvoked ? sockets.invokedBy(invoker) : null;
+        invoked = isInvoked ? sockets.invokedBy(invoker, senderInvoker()) : null;
+    }
+
+    /** Without access to the sender alone, the whole driver runs for each datagram, which is only slower. */
+    private AgentInvoker senderInvoker()
+    {
+        final Agent sender = AeronInternals.senderOf(driver.context());
+        return null == sender ? invoker : invoker.only(sender);
     }
 
     private void hideDirectory()

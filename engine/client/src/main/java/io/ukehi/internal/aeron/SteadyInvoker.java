@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron;
 
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentTerminationException;
 
@@ -20,10 +21,22 @@ final class SteadyInvoker extends AgentInvoker
      */
     SteadyInvoker(final AgentInvoker invoker, final ErrorHandler errors, final Runnable onWork)
     {
-        super(errors, null, invoker.agent());
+        this(invoker, invoker.agent(), errors, onWork);
+    }
+
+    private SteadyInvoker(
+        final AgentInvoker invoker, final Agent agent, final ErrorHandler errors, final Runnable onWork)
+    {
+        super(errors, null, agent);
         this.invoker = invoker;
         this.errors = errors;
         this.onWork = onWork;
+    }
+
+    /** Returns an invoker for one of the agents that this invoker's agent consists of. Both end together. */
+    SteadyInvoker only(final Agent part)
+    {
+        return new SteadyInvoker(invoker, part, errors, () -> {});
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -8,6 +9,7 @@ import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.Sender;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
 import java.net.InetSocketAddress;
@@ -65,6 +67,13 @@ class DriverSocketsTest
     {
         aeron.close();
         driver.close();
+    }
+
+    /** Fails if an upgrade of Aeron moves the sender, which would silently cost CPU time. */
+    @Test
+    void shouldFindTheSenderOfThisVersionOfAeron()
+    {
+        assertInstanceOf(Sender.class, AeronInternals.senderOf(driver.context()));
     }
 
     private int poll()

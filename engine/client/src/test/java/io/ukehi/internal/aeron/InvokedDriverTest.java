@@ -65,6 +65,34 @@ class InvokedDriverTest
         assertTrue(sockets.isReading);
     }
 
+    @Test
+    void shouldRunOnlyTheSenderForTheRestOfALongMessage()
+    {
+        final Driver sender = new Driver();
+        sockets.invokedBy(invoker, new SteadyInvoker(invoker, Throwable::printStackTrace, () -> {}).only(sender));
+        driver.left = 2 * MTU;
+        sender.left = 5 * MTU + SHORT_LENGTH;
+
+        assertEquals(6 * MTU + SHORT_LENGTH, invoked.invoke());
+        assertEquals(1, driver.cycles);
+        assertEquals(6, sender.cycles);
+
+        sender.left = SHORT_LENGTH;
+        assertEquals(MTU + SHORT_LENGTH, invoked.flush());
+        assertEquals(2, driver.cycles);
+        assertEquals(7, sender.cycles);
+    }
+
+    @Test
+    void shouldNotRunTheSenderOfAClosedDriver()
+    {
+        final Driver sender = new Driver();
+        final AgentInvoker part = new SteadyInvoker(invoker, Throwable::printStackTrace, () -> {}).only(sender);
+        invoker.close();
+        assertEquals(0, part.invoke());
+        assertEquals(0, sender.cycles);
+    }
+
     /** Sends a datagram in each cycle. */
     private final class Driver implements Agent
     {
