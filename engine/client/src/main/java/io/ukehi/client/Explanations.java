@@ -204,14 +204,15 @@ final class Explanations
     }
 
     /**
-     * A member that receives our messages but is not heard may belong to another cluster, whose members ignore them, or
-     * it may be answering to a wrong address.
+     * A member that receives our messages but is not heard may ignore them because they name another cluster or group,
+     * or it may be answering to a wrong address.
      */
     private static String silence(final String responseChannel)
     {
         return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
-            ": check that " + ClientContext.CLUSTER_ID_PROP_NAME + " equals the members' ukehi.cluster.id. If it " +
-            "does and the member runs, a firewall or an address translation is in the way. " +
+            ": check that " + ClientContext.CLUSTER_ID_PROP_NAME + " and " + ClientContext.GROUP_ID_PROP_NAME +
+            " equal the members' ukehi.cluster.id and ukehi.group.id. If they do and the member runs, " +
+            "a firewall or an address translation is in the way. " +
             ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
             ") takes the HOST:PORT at which members reach this client";

@@ -20,12 +20,12 @@ import org.agrona.concurrent.AgentInvoker;
  * A driver sends one datagram from each publication in each of its own cycles. A duty cycle under load takes many times
  * as long, so a driver that runs once in it would be the bottleneck of the node. So this class invokes it until
  * everything is sent. Only the first of these cycles reads the sockets, and {@link ReceiveEndpoint empties} them. The
- * further cycles run only the driver's sender, if its owner can reach that.
+ * cycles between the first and the last run only the driver's sender, if the driver's owner can reach that.
  */
 public final class DriverSockets
 {
-    /** So many datagrams of the default length fill one write of a {@link GatheringSocket}. */
-    private static final int MAX_CYCLES = 46;
+    /** With the first and the last cycle, so many datagrams fill one write of a {@link GatheringSocket}. */
+    private static final int MAX_SENDER_CYCLES = 44;
 
     /** In bytes. If a publication has sent this much at once, it may still have the rest of a long message. */
     private static final int LONG_DATAGRAM = 1024;
@@ -175,7 +175,7 @@ public final class DriverSockets
         final int work = runDriver.run();
         if (work >= LONG_DATAGRAM)
         {
-            return work + send(runSender);
+            return work + send(true);
         }
         // The driver does not count what it sends again after a loss.
         sendWaiting.run();
@@ -189,28 +189,41 @@ public final class DriverSockets
      */
     public int flush()
     {
-        return send(runDriver);
+        return send(false);
     }
 
-    private int send(final CompiledApart firstCycle)
+    /** @param hasMore whether a cycle has just run after which a publication may have more to send. */
+    private int send(final boolean hasMore)
     {
         isReading = false;
         try
         {
-            int work = firstCycle.run();
-            int workCount = work;
-            for (int count = 1; count < MAX_CYCLES && work >= LONG_DATAGRAM; count++)
-            {
-                work = runSender.run();
-                workCount += work;
-            }
-            return workCount;
+            final int work = hasMore ? 0 : runDriver.run();
+            return hasMore || work >= LONG_DATAGRAM ? work + sendRest() : work;
         }
         finally
         {
             isReading = true;
             sendWaiting.run();
         }
+    }
+
+    /**
+     * The last cycle is a whole one. Its conductor gives publications the room that has become free, and its receiver
+     * sends the status messages that are due. Both would otherwise wait for the next duty cycle.
+     */
+    private int sendRest()
+    {
+        int workCount = 0;
+        int work;
+        int count = 0;
+        do
+        {
+            work = runSender.run();
+            workCount += work;
+        }
+        while (work >= LONG_DATAGRAM && ++count < MAX_SENDER_CYCLES);
+        return workCount + runDriver.run();
     }
 
     void onOpen(final DatagramChannel channel, final ReadPace pace)

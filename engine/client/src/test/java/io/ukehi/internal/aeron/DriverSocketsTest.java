@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +75,20 @@ class DriverSocketsTest
     void shouldFindTheSenderOfThisVersionOfAeron()
     {
         assertInstanceOf(Sender.class, AeronInternals.senderOf(driver.context()));
+    }
+
+    @Test
+    void shouldGiveAPublicationItsRoomBackInTheCallThatSendsALongMessage()
+    {
+        final SteadyInvoker whole = new SteadyInvoker(driver.sharedAgentInvoker(), Assertions::fail, () -> {});
+        sockets.invokedBy(whole, whole.only(AeronInternals.senderOf(driver.context())));
+        invoked.invoke();
+        final long window = publication.availableWindow();
+
+        assertTrue(publication.offer(new UnsafeBuffer(new byte[16 * 1024])) > 0);
+        invoked.invoke();
+
+        assertEquals(window, publication.availableWindow());
     }
 
     private int poll()

@@ -43,7 +43,7 @@ class InvokedDriverTest
     {
         driver.left = 10 * MTU + SHORT_LENGTH;
         assertEquals(10 * MTU + SHORT_LENGTH, invoked.invoke());
-        assertEquals(11, driver.cycles);
+        assertEquals(12, driver.cycles);
     }
 
     @Test
@@ -66,20 +66,21 @@ class InvokedDriverTest
     }
 
     @Test
-    void shouldRunOnlyTheSenderForTheRestOfALongMessage()
+    void shouldRunOnlyTheSenderBetweenTheFirstAndTheLastCycle()
     {
         final Driver sender = new Driver();
         sockets.invokedBy(invoker, new SteadyInvoker(invoker, Throwable::printStackTrace, () -> {}).only(sender));
-        driver.left = 2 * MTU;
+        driver.left = MTU;
         sender.left = 5 * MTU + SHORT_LENGTH;
 
         assertEquals(6 * MTU + SHORT_LENGTH, invoked.invoke());
-        assertEquals(1, driver.cycles);
+        assertEquals(2, driver.cycles);
         assertEquals(6, sender.cycles);
 
+        driver.left = MTU;
         sender.left = SHORT_LENGTH;
         assertEquals(MTU + SHORT_LENGTH, invoked.flush());
-        assertEquals(2, driver.cycles);
+        assertEquals(4, driver.cycles);
         assertEquals(7, sender.cycles);
     }
 
