@@ -209,11 +209,10 @@ final class Explanations
      */
     private static String silence(final String responseChannel)
     {
-        return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
-            ": check that " + ClientContext.CLUSTER_ID_PROP_NAME + " and " + ClientContext.GROUP_ID_PROP_NAME +
-            " equal the members' ukehi.cluster.id and ukehi.group.id. If they do and the member runs, " +
-            "a firewall or an address translation is in the way. " +
-            ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
+        return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") + ": check that " +
+            ClientContext.CLUSTER_ID_PROP_NAME + ", " + ClientContext.GROUP_ID_PROP_NAME + " and " +
+            ClientContext.GROUPS_PROP_NAME + " match the members' settings. If they do and the member runs, " +
+            "a firewall or an address translation is in the way. " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
             ") takes the HOST:PORT at which members reach this client";
     }

@@ -24,7 +24,10 @@ import org.agrona.concurrent.AgentInvoker;
  */
 public final class DriverSockets
 {
-    /** With the first and the last cycle, so many datagrams fill one write of a {@link GatheringSocket}. */
+    /**
+     * Together with the first and the last cycle, these send as many datagrams of the default length as fill one write
+     * of a {@link GatheringSocket}.
+     */
     private static final int MAX_SENDER_CYCLES = 44;
 
     /** In bytes. If a publication has sent this much at once, it may still have the rest of a long message. */
