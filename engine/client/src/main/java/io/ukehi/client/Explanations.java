@@ -204,17 +204,17 @@ final class Explanations
     }
 
     /**
-     * A member that receives our messages but is not heard may ignore them because they name another cluster or group,
-     * or it may be answering to a wrong address.
+     * A member that receives our messages but is not heard may be answering to a wrong address, or it may ignore them
+     * because they name another cluster or group.
      */
     private static String silence(final String responseChannel)
     {
-        return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") + ": check that " +
-            ClientContext.CLUSTER_ID_PROP_NAME + ", " + ClientContext.GROUP_ID_PROP_NAME + " and " +
-            ClientContext.GROUPS_PROP_NAME + " match the members' settings. If they do and the member runs, " +
-            "a firewall or an address translation is in the way. " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
+        return "reached, but no answer came back to " + responseChannel.replaceFirst(".*=", "") +
+            ": behind a firewall or an address translation, set " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
-            ") takes the HOST:PORT at which members reach this client";
+            ") to the HOST:PORT at which members reach this client. A member also ignores a client whose " +
+            ClientContext.CLUSTER_ID_PROP_NAME + ", " + ClientContext.GROUP_ID_PROP_NAME + " or " +
+            ClientContext.GROUPS_PROP_NAME + " does not match its own settings";
     }
 
     private static String explain(final ConnectCode code)

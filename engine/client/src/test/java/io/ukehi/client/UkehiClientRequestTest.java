@@ -63,7 +63,7 @@ class UkehiClientRequestTest extends FakeClusterTest
             () -> UkehiClient.connect(cluster.context().connectTimeoutNs(SECONDS.toNanos(2))));
         assertTrue(failure.getMessage().matches(
             "(?s).*member 1: reached, but no answer came back to [^ ]+:[0-9]+: " +
-            ".*ukehi.client.cluster.id.*ukehi.client.group.id.*UKEHI_CLIENT_RESPONSE_CHANNEL.*"),
+            ".*UKEHI_CLIENT_RESPONSE_CHANNEL.*ukehi.client.cluster.id.*ukehi.client.group.id.*"),
             failure.getMessage());
     }
 
