@@ -58,7 +58,10 @@ final class RoleReporter
         {
             leaderlessNs = nowNs;
             warningNs = FIRST_WARNING_NS;
-            reportLeader(newRole, node.term(), newLeaderId);
+            if (fits(newRole, newLeaderId == node.context().memberId()))
+            {
+                reportLeader(newRole, node.term(), newLeaderId);
+            }
         }
         else if (nowNs - leaderlessNs > warningNs)
         {
@@ -68,6 +71,21 @@ final class RoleReporter
             // The next leader is printed even if it is the same as before.
             term = -1;
         }
+    }
+
+    /**
+     * Whether a role can go with a known leader. This thread reads the two one after the other, so an election may
+     * end in between. The next report then finds both.
+     */
+    static boolean fits(final MemberState role, final boolean isOwnLeader)
+    {
+        return switch (role)
+        {
+            case LEADER -> isOwnLeader;
+            case FOLLOWER -> !isOwnLeader;
+            case PRE_CANDIDATE, CANDIDATE -> false;
+            default -> true;
+        };
     }
 
     private void reportLeader(final MemberState newRole, final long newTerm, final int newLeaderId)
