@@ -213,8 +213,8 @@ final class Explanations
             ": behind a firewall or an address translation, set " + ClientContext.RESPONSE_CHANNEL_PROP_NAME + " (" +
             Settings.environmentName(ClientContext.RESPONSE_CHANNEL_PROP_NAME) +
             ") to the HOST:PORT at which members reach this client. A member also ignores a client whose " +
-            ClientContext.CLUSTER_ID_PROP_NAME + ", " + ClientContext.GROUP_ID_PROP_NAME + " or " +
-            ClientContext.GROUPS_PROP_NAME + " does not match its own settings";
+            ClientContext.CLUSTER_ID_PROP_NAME + " or " + ClientContext.GROUP_ID_PROP_NAME + " does not match the " +
+            "member's settings. If members have several groups, set " + ClientContext.GROUPS_PROP_NAME + " too";
     }
 
     private static String explain(final ConnectCode code)

@@ -25,8 +25,8 @@ import org.agrona.concurrent.AgentInvoker;
 public final class DriverSockets
 {
     /**
-     * Together with the first and the last cycle, these send as many datagrams of the default length as fill one write
-     * of a {@link GatheringSocket}.
+     * Each cycle sends one datagram. With the first and the last cycle that makes 46 datagrams of the default length,
+     * which fill one write of a {@link GatheringSocket}.
      */
     private static final int MAX_SENDER_CYCLES = 44;
 
