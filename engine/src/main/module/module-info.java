@@ -25,6 +25,7 @@ module io.ukehi
     exports io.ukehi.kv;
     exports io.ukehi.log;
     exports io.ukehi.node;
+    exports io.ukehi.once;
     exports io.ukehi.partition;
     exports io.ukehi.push;
     exports io.ukehi.raft;

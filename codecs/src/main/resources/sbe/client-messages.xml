@@ -19,6 +19,10 @@
             <type name="length" primitiveType="uint32" maxValue="65535"/>
             <type name="varData" primitiveType="uint8" length="0" characterEncoding="US-ASCII"/>
         </composite>
+        <composite name="varUtf8" description="UTF-8 text with its length in bytes">
+            <type name="length" primitiveType="uint32" maxValue="65535"/>
+            <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8"/>
+        </composite>
         <type name="Checksum" primitiveType="int32" description="CRC32C, as a signed 32-bit value"/>
         <type name="NodeId" primitiveType="int32" description="Member id, 1 or greater; -1 if unknown"/>
         <type name="GroupId" primitiveType="int32" description="Raft group within the cluster"/>
@@ -50,6 +54,33 @@
             <validValue name="REJECTED_NO_SESSION" description="Never sent, because a node cannot answer a client that is not connected">7</validValue>
             <validValue name="REJECTED_OUT_OF_ORDER" description="Not applied: an earlier command of the session is missing; send that first">8</validValue>
             <validValue name="SESSION_LOST" description="The session has ended. Unanswered commands may have been applied">9</validValue>
+            <validValue name="REPEATED" sinceVersion="6" description="An earlier command with this request key was applied; its index, token and reply follow">10</validValue>
+            <validValue name="REJECTED_KEY_REUSED" sinceVersion="6" description="Not applied: an earlier command with this request key had other bytes">11</validValue>
+            <validValue name="REJECTED_KEY_BARRED" sinceVersion="6" description="Not applied: no command with this request key was ever applied, and the key is settled">12</validValue>
+            <validValue name="REJECTED_KEY_FORGOTTEN" sinceVersion="6" description="Not applied: this request key is settled, and the cluster cannot tell whether an earlier command with it was applied">13</validValue>
+            <validValue name="REJECTED_KEYS_FULL" sinceVersion="6" description="Not applied: the table of request keys has no room for a new key">14</validValue>
+            <validValue name="REJECTED_NUMBER_USED" sinceVersion="6" description="Not applied: the number is not above the last number that was applied for this sender">15</validValue>
+            <validValue name="REJECTED_UNSUPPORTED" sinceVersion="6" description="Never sent: a client itself refuses request keys and names until all members know them">16</validValue>
+        </enum>
+        <enum name="CommandKind" encodingType="int32" description="What a CommandRecord asks for. A client may send other kinds than PLAIN only after a ConnectReply has said that keys and names are AVAILABLE">
+            <validValue name="PLAIN" description="A command; the user's bytes follow">0</validValue>
+            <validValue name="KEYED" sinceVersion="6" description="A command with a request key; a KeyedCommandEntry follows">1</validValue>
+            <validValue name="SETTLE" sinceVersion="6" description="The final outcome of a request key; a SettleEntry follows">2</validValue>
+            <validValue name="NUMBERED" sinceVersion="6" description="A numbered command of a named sender; a NumberedCommandEntry follows">3</validValue>
+            <validValue name="REMOVE_SENDER" sinceVersion="6" description="Removes the sender whose name follows in ASCII. The reply is one byte, a SenderCode">4</validValue>
+        </enum>
+        <enum name="Availability" encodingType="uint8" description="Whether a cluster takes request keys and named senders">
+            <validValue name="OLDER_MEMBER" description="No: a member runs 0.3.0 or before">0</validValue>
+            <validValue name="PENDING" description="Not yet: the leader has not heard every member, or the entry with the members' agreement is not applied">1</validValue>
+            <validValue name="AVAILABLE" description="Yes, from now on">2</validValue>
+        </enum>
+        <enum name="SenderCode" encodingType="uint8" description="How a request for a sender's name ended">
+            <validValue name="OK" description="The name is taken, or removed">0</validValue>
+            <validValue name="HELD" description="Another holder than the expected one has the name. For a removal: the holder still has a session">1</validValue>
+            <validValue name="NO_SUCH_NAME" description="There is no such name, although a holder was expected">2</validValue>
+            <validValue name="FORBIDDEN" description="The name belongs to another certificate's name. For a removal: the session lacks the role admin">3</validValue>
+            <validValue name="TOO_MANY" description="There is no room for another name">4</validValue>
+            <validValue name="SESSION_ENDED" description="The client's session has lost the name. The client must ask again with another client id">5</validValue>
         </enum>
         <enum name="Consistency" encodingType="uint8" description="Which commits the answer to a query must include">
             <validValue name="LINEARIZABLE" description="Everything that was committed before the query. The leader answers, after a majority has confirmed that it still leads">0</validValue>
@@ -79,6 +110,7 @@
             <validValue name="REPLACE_MEMBER" description="To the leader: replace the target by the node in the field member">6</validValue>
             <validValue name="PROMOTE_MEMBER" description="To the leader: promote the target from learner to voter">7</validValue>
             <validValue name="LIST_MEMBERS" description="To any member: list the members that it knows">8</validValue>
+            <validValue name="LIST_SENDERS" sinceVersion="6" description="To the leader: list the named senders whose names sort after the text in the field member">9</validValue>
         </enum>
         <enum name="AdminCode" encodingType="uint8" description="Result of an operator's request">
             <validValue name="STARTED" description="The operation has begun. The node's status shows when it is complete">0</validValue>
@@ -145,6 +177,7 @@
         <field name="groupCount" id="12" type="GroupCount" sinceVersion="5"/>
         <field name="foreignMembers" id="13" type="int32" sinceVersion="6" description="Number of this node's members that it has heard with the identity of another cluster, as happens after another site has taken over"/>
         <field name="takesParts" id="14" type="Flag" sinceVersion="6" description="Whether the node accepts messages in parts, Handover and Confirm"/>
+        <field name="keysAndNames" id="15" type="Availability" sinceVersion="6" description="Whether the cluster takes request keys and named senders. Only the leader's answer counts"/>
     </sbe:message>
 
     <sbe:message name="Command" id="3" description="One or more commands for the state machine. Each is a CommandRecord followed by the command's bytes; together they fill the message after the block">
@@ -156,7 +189,7 @@
 
     <sbe:message name="CommandRecord" id="40" description="One command within a Command message; never sent by itself. The user's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
         <field name="length" id="1" type="int32" description="Bytes of the log entry's payload: the last three fields of this record and the user's bytes"/>
-        <field name="reserved" id="2" type="int32" description="0"/>
+        <field name="kind" id="2" type="CommandKind" description="What follows this record"/>
         <field name="sessionId" id="3" type="int64" description="The session, from SessionOpened. The bytes from here to the end of the user's bytes are the payload of the log entry"/>
         <field name="sequence" id="4" type="int64" description="Number of the command in its session: 1, 2, 3, and so on; the same whenever it is sent again"/>
         <field name="firstUnanswered" id="5" type="int64" description="Lowest sequence number whose reply the client does not have; at most this command's own number"/>
@@ -171,7 +204,7 @@
         <field name="reserved" id="6" type="int32" description="0"/>
     </sbe:message>
 
-    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
+    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. In the session of a named sender, the command's number comes before the state machine's bytes and counts in the length: an int64, 0 for a command without a number. No later version will add fields to this record">
         <field name="sequence" id="1" type="int64" description="Number of the command in its session; 0 in a SESSION_LOST that answers no particular command"/>
         <field name="index" id="2" type="int64" description="Log index of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number after that of the session's last applied command"/>
         <field name="token" id="3" type="int64" description="Fencing token of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number of the last message to the session"/>
@@ -232,6 +265,35 @@
     <sbe:message name="Handover" id="13" sinceVersion="6" description="Either side moves to a stream with term buffers of another length. It sends this as the last message of the old stream, and as the first of the new one. This message has no checksum">
         <field name="oldStream" id="1" type="int32" description="Aeron session id of the old stream"/>
     </sbe:message>
+
+    <sbe:message name="OpenSender" id="14" sinceVersion="6" description="As OpenSession, for a session that takes a sender's name. The node answers with SenderOpened, or with a SessionOpened that has no session">
+        <field name="checksum" id="1" type="Checksum"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="clientId" id="4" type="ClientId"/>
+        <field name="holderId" id="5" type="int64" description="Chosen at random by the client, greater than 0, and the same in all its sessions"/>
+        <field name="expectedHolderId" id="6" type="int64" description="The name is taken only from this holder or from the client itself; 0 takes a name that does not exist. So a late copy of this message takes nothing from a successor"/>
+        <field name="firstWanted" id="7" type="int64" description="After an OK, the node sends the session's kept replies from this sequence number on"/>
+        <data name="name" id="8" type="varAscii" description="The name, then a blank and a description of the client's process for people; each has at most 64 characters"/>
+    </sbe:message>
+
+    <sbe:message name="SenderOpened" id="15" sinceVersion="6" description="The answer to OpenSender">
+        <field name="checksum" id="1" type="Checksum"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="clientId" id="4" type="ClientId"/>
+        <field name="index" id="5" type="int64" description="Index of the last log entry in the state from which the node answers"/>
+        <field name="holderId" id="6" type="int64" description="Who holds the name; 0 if there is no such name, or the code is FORBIDDEN"/>
+        <field name="sessionId" id="7" type="int64" description="Id of the client's session. This field and the next five are 0 unless the code is OK"/>
+        <field name="timeoutNs" id="8" type="int64" description="As in SessionOpened"/>
+        <field name="lastNumber" id="9" type="int64" description="The sender's last applied number; 0 before the first"/>
+        <field name="firstKept" id="10" type="int64" description="Lowest sequence number whose reply the session keeps"/>
+        <field name="lastSequence" id="11" type="int64" description="Sequence number of the last command that was applied. A name's sessions continue each other's sequence numbers and kept replies"/>
+        <field name="window" id="12" type="int32" description="As in SessionOpened"/>
+        <field name="code" id="13" type="SenderCode"/>
+        <data name="description" id="14" type="varUtf8" description="Describes the holder of the name for people; empty if there is none"/>
+    </sbe:message>
+
     <sbe:message name="StatusRequest" id="8" description="Asks a node for its status">
         <field name="checksum" id="1" type="Checksum"/>
         <field name="groupId" id="2" type="GroupId"/>
@@ -344,7 +406,7 @@
         <field name="correlationId" id="5" type="CorrelationId" description="Chosen by the client, independently of the numbers of its commands and queries; the answer repeats it"/>
         <field name="targetId" id="6" type="NodeId" description="The member that is to become leader, or to be removed, replaced or promoted. For a transfer, 0 chooses the member whose log is closest to the leader's"/>
         <field name="operation" id="7" type="AdminOperation"/>
-        <data name="member" id="8" type="varAscii" description="For ADD_MEMBER, ADD_LEARNER and REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT, at most 300 bytes. Otherwise empty"/>
+        <data name="member" id="8" type="varAscii" description="For ADD_MEMBER, ADD_LEARNER and REPLACE_MEMBER: the node as ID=HOST:PEERPORT:CLIENTPORT, at most 300 bytes. For LIST_SENDERS: the last name of the previous answer. Otherwise empty"/>
     </sbe:message>
 
     <sbe:message name="AdminReply" id="31" description="Result of an operator's request">
@@ -356,7 +418,7 @@
         <field name="nodeId" id="6" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="7" type="NodeId"/>
         <field name="code" id="8" type="AdminCode"/>
-        <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For other operations: what went wrong, or empty"/>
+        <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For LIST_SENDERS: as many lines as fit, none after the last name; each has the name, the last number, 1 if the holder has a session and else 0, the nanoseconds since its last use, the bytes of its kept replies, and the URL-encoded description of the holder, separated by blanks. For other operations: what went wrong, or empty"/>
     </sbe:message>
 
     <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect and when the members change">

@@ -49,4 +49,24 @@
     <sbe:message name="TimerEntry" id="6" description="Fires the timers whose deadlines are not after the cluster time of this entry, in the order of their deadlines and ids">
         <field name="timerLimit" id="1" type="int32" description="Greatest number of timers that fire. Others that are due wait for the next entry of this type"/>
     </sbe:message>
+
+    <sbe:message name="KeyedCommandEntry" id="7" description="Follows a SessionCommandEntry in a command with a request key. The key's bytes come next, and the command's bytes fill the rest of the payload">
+        <field name="keyLength" id="1" type="uint8" description="Length of the key in bytes, 1 or more"/>
+    </sbe:message>
+
+    <sbe:message name="SettleEntry" id="8" description="Follows a SessionCommandEntry in a request for the final outcome of a key. The key's 1 to 255 bytes fill the rest of the payload">
+        <field name="firstSentNs" id="1" type="int64" description="When the key was first sent, in nanoseconds since the epoch by the client's clock; 0 if the client only knows that this was within the retention"/>
+        <field name="ageNs" id="2" type="int64" description="How long before this request that was, by the same clock; 0 or more"/>
+    </sbe:message>
+
+    <sbe:message name="NumberedCommandEntry" id="9" description="Follows a SessionCommandEntry in a command that a named sender has numbered. The command's bytes fill the rest of the payload">
+        <field name="number" id="1" type="int64" description="The command is applied only if this is above the sender's last number"/>
+    </sbe:message>
+
+    <sbe:message name="SenderOpenEntry" id="10" description="Follows a SessionOpenEntry that also takes a sender's name. Then come the name, the description of the process, and the client's role and name if it has a certificate">
+        <field name="holderId" id="1" type="int64" description="Chosen at random by the client, and the same in all its sessions"/>
+        <field name="expectedHolderId" id="2" type="int64" description="The name is taken only from this holder or from the client itself; 0 takes a name that does not exist"/>
+        <field name="nameLength" id="3" type="uint8" description="Length of the name in ASCII, 1 to 64"/>
+        <field name="processLength" id="4" type="uint8" description="Length of the description in ASCII, 0 to 64"/>
+    </sbe:message>
 </sbe:messageSchema>

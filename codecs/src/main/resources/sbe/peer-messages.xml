@@ -291,5 +291,7 @@
         <field name="isDiskSlow" id="30" type="Flag" sinceVersion="3" description="YES: the sender's disk is slow, so it should not lead"/>
         <field name="timerCapacity" id="34" type="int32" sinceVersion="4" description="Pending timers for which the sender has memory; 2^31 - 1 for no limit, 0 if it does not say"/>
         <field name="replyCapacity" id="35" type="int64" sinceVersion="4" description="Bytes of kept replies for which the sender has memory; 2^63 - 1 for no limit, 0 if it does not say"/>
+        <field name="keyCapacity" id="36" type="int64" sinceVersion="4" description="Bytes of request keys for which the sender has memory; 0 if it does not say"/>
+        <field name="keyRetentionNs" id="37" type="int64" sinceVersion="4" description="How long the sender wants request keys to be kept, in nanoseconds; 0 if it does not say"/>
     </sbe:message>
 </sbe:messageSchema>

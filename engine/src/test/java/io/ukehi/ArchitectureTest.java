@@ -55,7 +55,7 @@ class ArchitectureTest
         "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
-        "tap", "push", "testkit", "bridge",
+        "tap", "push", "once", "testkit", "bridge",
         "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
@@ -86,6 +86,7 @@ class ArchitectureTest
         "raft,                  '', ''",
         "statemachine,          'raft', 'agrona'",
         "push,                  '', 'agrona'",
+        "once,                  '', 'agrona'",
         "internal.timing,       '', 'agrona'",
         "internal.storage,      'log', 'agrona'",
         "internal.segment,      'log internal.storage', 'agrona'",
@@ -95,11 +96,11 @@ class ArchitectureTest
         "internal.backup,       'internal.snapshot', ''",
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
-        "internal.statemachine, 'raft statemachine internal.raft codecs.entry', 'agrona'",
+        "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
             "internal.raft internal.consensus internal.statemachine internal.timing codecs.client codecs.entry', " +
             "'agrona'",
-        "testkit,               'fencing log raft statemachine internal codecs', 'agrona'",
+        "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",
         "internal.shm,          '', 'agrona'",
@@ -108,8 +109,9 @@ class ArchitectureTest
         "internal.connection,   'codecs.client', 'agrona'",
         "internal.aeron,        'statemachine internal.security internal.connection internal.tcp internal.events " +
             "internal.thread internal.shm', 'agrona aeron'",
-        "internal.client,       'push codecs.client internal.aeron internal.connection internal.shm', 'agrona aeron'",
-        "client,                'push raft codecs.client internal.client internal.aeron internal.thread', " +
+        "internal.client,       'once push codecs.client codecs.entry internal.aeron internal.connection " +
+            "internal.shm', 'agrona aeron'",
+        "client,                'once push raft codecs.client internal.client internal.aeron internal.thread', " +
             "'agrona aeron'",
         "tap,                   'client codecs.client internal.client push statemachine', 'agrona aeron'",
         "partition,             'client', 'agrona'",

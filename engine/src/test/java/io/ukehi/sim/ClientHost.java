@@ -188,6 +188,18 @@ final class ClientHost
         }
 
         @Override
+        public long epochNs()
+        {
+            return SimClock.EPOCH_NS + nanoTime();
+        }
+
+        @Override
+        public String processName()
+        {
+            return "a simulated process";
+        }
+
+        @Override
         public int poll()
         {
             return station.poll(this, settings.fragmentLimit());

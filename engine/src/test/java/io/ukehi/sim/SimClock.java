@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
  */
 final class SimClock implements NanoClock
 {
-    private static final long EPOCH_NS = 1_800_000_000_000_000_000L;
+    static final long EPOCH_NS = 1_800_000_000_000_000_000L;
     private static final long MAX_WALL_ERROR_NS = 4 * 3_600_000 * SimSettings.MS;
 
     private final long originNs;

@@ -4,16 +4,23 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.client.Codes;
+import io.ukehi.internal.client.CommandHead;
+import io.ukehi.once.Sender;
 import io.ukehi.raft.ReadConsistency;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
@@ -43,30 +50,60 @@ final class AsyncCalls
     static class Call<T>
     {
         final int length;
+        final long timeoutNs;
         final long deadlineNs;
+        /** Whether the caller has chosen the timeout, which then ends the call wherever it is. */
+        final boolean hasOwnTimeout;
+        /** Orders the calls with the same deadline. */
+        long serial;
         byte[] bytes;
         /** Null after the end. */
         CompletableFuture<T> future = new CompletableFuture<>();
 
-        Call(final byte[] bytes, final long deadlineNs)
+        Call(final byte[] bytes, final Timeout timeout)
         {
             this.bytes = bytes;
-            this.deadlineNs = deadlineNs;
             length = bytes.length;
+            timeoutNs = timeout.lengthNs;
+            deadlineNs = timeout.deadlineNs;
+            hasOwnTimeout = timeout.isOwn;
         }
     }
 
-    static final class Command extends Call<CommandReply>
+    /** @param isOwn whether the caller has chosen it, instead of the message timeout. */
+    record Timeout(long lengthNs, long deadlineNs, boolean isOwn)
     {
+    }
+
+    static final class Command<T> extends Call<T>
+    {
+        final CommandHead head;
+        /** Makes the result, or throws why there is none. */
+        final Function<Ended, T> result;
         final List<Query> waitingQueries = new ArrayList<>();
         /** Sessions that the client had opened when it took this command. */
         long sessionCount;
+        /** The correlation id; 0 until the command is sent. */
+        long id;
         long sentNs;
         boolean isCommitted;
+        /** Whether its future is complete, and the callbacks have returned. */
+        volatile boolean isHandled;
 
-        Command(final byte[] bytes, final long deadlineNs)
+        Command(final CommandHead head, final byte[] bytes, final Timeout timeout, final Function<Ended, T> result)
         {
-            super(bytes, deadlineNs);
+            super(bytes, timeout);
+            this.head = head;
+            this.result = result;
+        }
+    }
+
+    /** Waits until the client has its sender's name. */
+    static final class NameWait extends Call<Sender>
+    {
+        NameWait(final Timeout timeout)
+        {
+            super(new byte[0], timeout);
         }
     }
 
@@ -74,7 +111,7 @@ final class AsyncCalls
     {
         final ReadConsistency consistency;
         /** Null if the query waits for no command. */
-        final Command before;
+        final Command<?> before;
         /** The id of the current attempt; 0 between two attempts. */
         long id;
         /** When the current attempt is given up, or the next one begins. */
@@ -82,15 +119,16 @@ final class AsyncCalls
         long tryNs = WaitingCalls.FIRST_TRY_NS;
         QueryCode refusal = QueryCode.NULL_VAL;
 
-        Query(final byte[] bytes, final long deadlineNs, final ReadConsistency consistency, final Command before)
+        Query(final byte[] bytes, final Timeout timeout, final ReadConsistency consistency, final Command<?> before)
         {
-            super(bytes, deadlineNs);
+            super(bytes, timeout);
             this.consistency = consistency;
             this.before = before;
         }
     }
 
-    private final ClientCore core;
+    /** Null until the client's thread has opened it. */
+    private ClientCore core;
     private final ClientContext ctx;
     private final NanoClock clock;
     private final Ends ends;
@@ -98,21 +136,32 @@ final class AsyncCalls
     private final QueryListener queryListener = this::onAnswer;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final Queue<Call<?>> incoming = new ConcurrentLinkedQueue<>();
-    private final Queue<Command> unsent = new ArrayDeque<>();
-    private final SequencedMap<Long, Command> sent = new LinkedHashMap<>();
+    private final SequencedSet<Command<?>> unsent = new LinkedHashSet<>();
+    private final SequencedMap<Long, Command<?>> sent = new LinkedHashMap<>();
     private final Queue<Query> ready = new ArrayDeque<>();
     private final List<Query> active = new ArrayList<>();
     /** The active queries that have an attempt in flight, by the id of that attempt. */
     private final Long2ObjectHashMap<Query> asked = new Long2ObjectHashMap<>();
     private long committedNs;
+    /** The calls with their own timeouts, by deadline. */
+    private final NavigableSet<Call<?>> timed = new TreeSet<>((one, other) -> one.deadlineNs == other.deadlineNs ?
+        Long.compare(one.serial, other.serial) : Long.signum(one.deadlineNs - other.deadlineNs));
+    private long serial;
+    private final List<NameWait> nameWaits = new ArrayList<>();
+    private final NumberedCalls numbered = new NumberedCalls();
 
-    AsyncCalls(final ClientCore core, final ClientContext ctx, final Ends ends)
+    AsyncCalls(final ClientContext ctx, final Ends ends)
     {
-        this.core = core;
         this.ctx = ctx;
         this.ends = ends;
         clock = ctx.nanoClock();
         committedNs = clock.nanoTime();
+    }
+
+    /** Before the first {@link #doWork}. */
+    void start(final ClientCore openedCore)
+    {
+        core = openedCore;
     }
 
     static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
@@ -128,9 +177,16 @@ final class AsyncCalls
         incoming.add(call);
     }
 
+    /** Any thread: a command has found no room. */
+    void onNotAdmitted(final Command<?> command)
+    {
+        numbered.onNotAdmitted(command);
+    }
+
     boolean isEmpty()
     {
-        return incoming.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() && active.isEmpty();
+        return incoming.isEmpty() && unsent.isEmpty() && sent.isEmpty() && ready.isEmpty() && active.isEmpty() &&
+            nameWaits.isEmpty();
     }
 
     int doWork()
@@ -139,10 +195,11 @@ final class AsyncCalls
         // The clock is read after the calls were made. With an unlimited timeout, an earlier time would overflow when
         // it is compared with a deadline.
         final long nowNs = clock.nanoTime();
-        for (; !unsent.isEmpty() && offer(unsent.peek(), nowNs); workCount++)
+        while (!unsent.isEmpty() && offer(unsent.getFirst(), nowNs))
         {
-            unsent.remove();
+            workCount++;
         }
+        core.session.holdRepliesFrom(numbered.firstUnhandledId());
         for (; !ready.isEmpty() && active.size() < MAX_ACTIVE_QUERIES; workCount++)
         {
             ready.peek().dueNs = nowNs;
@@ -154,6 +211,15 @@ final class AsyncCalls
         }
         workCount += core.poll(replyListener, queryListener, true);
         core.listeners.rethrow();
+        // After the poll, so that no call ends whose result has arrived.
+        for (; !timed.isEmpty() && nowNs - timed.first().deadlineNs >= 0; workCount++)
+        {
+            expire(timed.pollFirst());
+        }
+        if (!nameWaits.isEmpty() && nameWaits.removeIf(wait -> advance(wait, nowNs)))
+        {
+            workCount++;
+        }
         return workCount + (active.removeIf(query -> null == query.future) ? 1 : 0);
     }
 
@@ -162,22 +228,68 @@ final class AsyncCalls
         int count = 0;
         for (Call<?> call = incoming.poll(); null != call; call = incoming.poll(), count++)
         {
+            call.serial = serial++;
+            if (call.hasOwnTimeout)
+            {
+                timed.add(call);
+            }
             if (call instanceof Query query)
             {
                 place(query, query.before);
             }
+            else if (call instanceof Command<?> command)
+            {
+                command.sessionCount = null == core ? 0 : core.stats.sessions;
+                unsent.add(command);
+            }
             else
             {
-                final Command command = (Command)call;
-                command.sessionCount = core.stats.sessions;
-                unsent.add(command);
+                nameWaits.add((NameWait)call);
             }
         }
         return count;
     }
 
+    /** Ends a call at its own deadline. */
+    private void expire(final Call<?> call)
+    {
+        if (call instanceof Query query)
+        {
+            forgetAttempt(query);
+            end(query, null, Explanations.notAnswered(core, query.refusal, query.timeoutNs));
+        }
+        else if (call instanceof Command<?> command && 0 == command.id)
+        {
+            end(command, null, Explanations.notTaken(core, command.timeoutNs));
+        }
+        else if (call instanceof Command<?> command)
+        {
+            // The session goes on sending it, and holds back reads until its fate is final.
+            core.listeners.forget(command.id);
+            sent.remove(command.id);
+            end(command, null,
+                new OutcomeUnknownException(command.id, "no reply" + Explanations.within(command.timeoutNs)));
+        }
+    }
+
+    /** Returns whether the call has ended. */
+    private boolean advance(final NameWait wait, final long nowNs)
+    {
+        final HeldName name = core.session.name;
+        core.wantSession();
+        if (name.isReady() || name.isLost())
+        {
+            return end(wait, name, name.isLost() ? name.exception() : null);
+        }
+        if (core.giveUpIfReadOnly())
+        {
+            return end(wait, null, Explanations.readOnly(core));
+        }
+        return nowNs - wait.deadlineNs >= 0 && end(wait, null, Explanations.notConnected(core, ctx, wait.timeoutNs));
+    }
+
     /** Makes a query wait for a command, unless the command is null or committed. */
-    private void place(final Query query, final Command before)
+    private void place(final Query query, final Command<?> before)
     {
         if (null != before && null != before.future)
         {
@@ -195,7 +307,7 @@ final class AsyncCalls
     }
 
     /** Returns false if the command must be offered again, before the commands after it. */
-    private boolean offer(final Command command, final long nowNs)
+    private boolean offer(final Command<?> command, final long nowNs)
     {
         if (command.future.isDone())
         {
@@ -206,17 +318,30 @@ final class AsyncCalls
         {
             return end(command, null, Explanations.turnedAway());
         }
+        if (!core.session.isNameLost() && numbered.wouldLeaveGap(command))
+        {
+            return end(command, null, numbered.gap(command));
+        }
+        if (command.hasOwnTimeout && nowNs - command.deadlineNs >= 0)
+        {
+            return end(command, null, Explanations.notTaken(core, command.timeoutNs));
+        }
+
         view.wrap(command.bytes);
-        final long id = core.offer(view, 0, command.length);
+        final long id = core.offer(command.head, view, 0, command.length);
         if (id > 0)
         {
+            command.id = id;
             command.sentNs = nowNs;
+            unsent.removeFirst();
             sent.put(id, command);
+            numbered.onSent(command);
             return true;
         }
-        if (UkehiClient.MESSAGE_TOO_LARGE == id)
+        final UkehiClientException refusal = Explanations.refusal(core, id, command.head.length() + command.length);
+        if (null != refusal)
         {
-            return end(command, null, Explanations.tooLarge(core, command.length));
+            return end(command, null, refusal);
         }
         if (core.giveUpIfReadOnly())
         {
@@ -228,7 +353,8 @@ final class AsyncCalls
         }
         // While the cluster commits the commands before this one, it is only busy.
         final boolean isStalled = nowNs - committedNs >= ctx.messageTimeoutNs();
-        return nowNs - command.deadlineNs >= 0 && isStalled && end(command, null, Explanations.notTaken(core, ctx));
+        return nowNs - command.deadlineNs >= 0 && isStalled &&
+            end(command, null, Explanations.notTaken(core, command.timeoutNs));
     }
 
     private void onReply(
@@ -241,35 +367,45 @@ final class AsyncCalls
         final int offset,
         final int length)
     {
-        final Command command = sent.get(correlationId);
-        command.isCommitted = Outcome.COMMITTED == outcome;
+        final Command<?> command = sent.get(correlationId);
+        command.isCommitted = Outcome.UNKNOWN != outcome;
         committedNs = command.isCommitted ? clock.nanoTime() : committedNs;
-        final CommandReply reply = new CommandReply(index, token, copy(buffer, offset, length));
+        final Ended ended = new Ended(code, index, token, copy(buffer, offset, length));
         final Throwable failure = command.isCommitted ?
             null : Explanations.unknown(core, ctx, correlationId, clock.nanoTime() - command.sentNs);
         sent.remove(correlationId);
-        end(command, reply, failure);
+        complete(command, ended, failure);
+    }
+
+    private <T> void complete(final Command<T> command, final Ended ended, final Throwable failure)
+    {
+        try
+        {
+            end(command, null == failure ? command.result.apply(ended) : null, failure);
+        }
+        catch (final CommandRejectedException rejection)
+        {
+            end(command, null, rejection);
+        }
     }
 
     /** Gives up an attempt that is overdue, and begins the next one or ends the query. */
     private void advance(final Query query, final long nowNs)
     {
+        if (null == query.future)
+        {
+            // Its own timeout has ended it while it waited.
+            return;
+        }
         final boolean isOver = nowNs - query.deadlineNs >= 0 || query.future.isDone();
         if (!isOver && nowNs - query.dueNs < 0)
         {
             return;
         }
-        if (0 != query.id)
-        {
-            // The member that was asked may have ended.
-            core.queries.forget(query.id);
-            asked.remove(query.id);
-            query.id = 0;
-            query.tryNs *= 2;
-        }
+        forgetAttempt(query);
         if (isOver)
         {
-            end(query, null, Explanations.notAnswered(core, query.refusal, ctx.messageTimeoutNs()));
+            end(query, null, Explanations.notAnswered(core, query.refusal, query.timeoutNs));
             return;
         }
         if (null != core.transport.port.refusal())
@@ -293,6 +429,18 @@ final class AsyncCalls
         else if (UkehiClient.TWO_CLUSTERS == id)
         {
             end(query, null, new TwoClustersException(core.clusters.split()));
+        }
+    }
+
+    /** The member that was asked may have ended. */
+    private void forgetAttempt(final Query query)
+    {
+        if (0 != query.id)
+        {
+            core.queries.forget(query.id);
+            asked.remove(query.id);
+            query.id = 0;
+            query.tryNs *= 2;
         }
     }
 
@@ -326,12 +474,13 @@ final class AsyncCalls
         takeIncoming();
         while (!sent.isEmpty())
         {
-            final Map.Entry<Long, Command> first = sent.pollFirstEntry();
+            final Map.Entry<Long, Command<?>> first = sent.pollFirstEntry();
             end(first.getValue(), null, new OutcomeUnknownException(
                 first.getKey(), "the client was closed before the reply came").initCause(cause));
         }
         final Throwable closed = new UkehiClientException("the client is closed; nothing was applied", cause);
-        unsent.forEach(command -> end(command, null, closed));
+        List.copyOf(unsent).forEach(command -> end(command, null, closed));
+        nameWaits.forEach(wait -> end(wait, null, closed));
         active.forEach(query -> end(query, null, closed));
         ready.forEach(query -> end(query, null, closed));
     }
@@ -340,17 +489,32 @@ final class AsyncCalls
     private <T> boolean end(final Call<T> call, final T result, final Throwable failure)
     {
         final CompletableFuture<T> future = call.future;
-        if (null != future)
+        if (null == future)
         {
-            ends.onEnd(call.length,
-                null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure));
-            call.future = null;
-            call.bytes = null;
-            if (call instanceof Command command)
+            return true;
+        }
+        final Runnable completion =
+            null == failure ? () -> future.complete(result) : () -> future.completeExceptionally(failure);
+        call.future = null;
+        call.bytes = null;
+        if (call.hasOwnTimeout)
+        {
+            timed.remove(call);
+        }
+        if (call instanceof Command<T> command)
+        {
+            if (0 == command.id)
             {
-                command.waitingQueries.forEach(query -> place(query, command));
-                command.waitingQueries.clear();
+                unsent.remove(command);
+                numbered.onNotSent(command);
             }
+            ends.onEnd(call.length, NumberedCalls.handling(command, completion));
+            command.waitingQueries.forEach(query -> place(query, command));
+            command.waitingQueries.clear();
+        }
+        else
+        {
+            ends.onEnd(call.length, completion);
         }
         return true;
     }

@@ -1,11 +1,21 @@
 package io.ukehi.client;
 
+import io.ukehi.internal.client.CommandHead;
+import io.ukehi.internal.client.ContextAccess;
+import io.ukehi.once.KeyedReply;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Sender;
+import io.ukehi.once.Settlement;
 import io.ukehi.raft.ReadConsistency;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -35,6 +45,9 @@ import org.agrona.ErrorHandler;
  * waiting futures in any order. Each callback that waits then has its own thread. After 4,096 platform threads the
  * client starts virtual ones. It counts a call as in flight until its callbacks on a virtual thread have returned.
  * <p>
+ * <b>Deadlines.</b> A call with a timeout of its own ends by then, whether it waits for room, for a leader or for the
+ * reply. The message timeout still limits the wait for the reply to a command that was sent.
+ * <p>
  * <b>Every future completes.</b> It fails with {@link OutcomeUnknownException} if the command may have been applied.
  * After any other {@link UkehiClientException} the command was not applied. Cancelling a future stops the call only if
  * it has not been sent yet.
@@ -44,13 +57,19 @@ public final class AsyncClient implements AutoCloseable
     private static final long MAX_BYTES = 32 * 1024 * 1024;
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
+    static
+    {
+        ContextAccess.beginClose = client -> ((AsyncClient)client).beginClose();
+    }
+
     private final ClientContext ctx;
-    private final ClientCore core;
+    /** Null until the client's thread has opened it. */
+    private volatile ClientCore core;
     private final ErrorHandler errors;
     private final Callbacks callbacks;
     private final AsyncCalls calls;
     private final Thread thread = new Thread(this::run, "ukehi-client");
-    private final ThreadLocal<AsyncCalls.Command> lastCommand = new ThreadLocal<>();
+    private final ThreadLocal<AsyncCalls.Command<?>> lastCommand = new ThreadLocal<>();
     private final int maxCount;
     private final long timeoutNs;
     /** Guards the room, and makes sure that no call is added after the end. */
@@ -69,7 +88,7 @@ public final class AsyncClient implements AutoCloseable
         errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();
         callbacks = new Callbacks(errors, this::free, timeoutNs,
             new CallbackThreads(CallbackThreads.MAX_PLATFORM_THREADS));
-        calls = new AsyncCalls(core, ctx, callbacks::add);
+        calls = new AsyncCalls(ctx, callbacks::add);
     }
 
     /** Opens a client and waits until it has found a leader. Throws what {@link UkehiClient#connect} throws. */
@@ -90,6 +109,20 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /**
+     * Opens a client and returns at once. Calls wait for a leader until their timeouts. The client opens its session
+     * with its first command, or at once if it has a sender's name. If there is no media driver, the client closes, and
+     * its calls fail with that cause.
+     *
+     * @throws ClientConfigurationException if settings are wrong.
+     */
+    public static AsyncClient open(final ClientContext ctx)
+    {
+        final AsyncClient client = new AsyncClient(null, ctx.conclude());
+        client.thread.start();
+        return client;
+    }
+
+    /**
      * Sends a copy of a command. The command fails without being sent only if the cluster has committed nothing for one
      * message timeout. Once it is sent, the client waits for the reply for another message timeout.
      *
@@ -98,13 +131,103 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<CommandReply> submit(final byte[] command)
     {
-        return add(new AsyncCalls.Command(command.clone(), deadlineNs()));
+        return add(CommandHead.PLAIN, command.clone(), messageTimeout(), Ended::command);
     }
 
     /** As {@link #submit(byte[])}. */
     public CompletableFuture<CommandReply> submit(final DirectBuffer buffer, final int offset, final int length)
     {
-        return add(new AsyncCalls.Command(AsyncCalls.copy(buffer, offset, length), deadlineNs()));
+        return add(CommandHead.PLAIN, AsyncCalls.copy(buffer, offset, length), messageTimeout(), Ended::command);
+    }
+
+    /**
+     * As {@link #submit(byte[])}, with a timeout for the whole call. At its end the future fails with
+     * {@link ClientTimeoutException} if the command was not sent, and with {@link OutcomeUnknownException} if it was.
+     */
+    public CompletableFuture<CommandReply> submit(final byte[] command, final Duration timeout)
+    {
+        return add(CommandHead.PLAIN, command.clone(), own(timeout), Ended::command);
+    }
+
+    /**
+     * As {@link #submit(byte[])}, for a command that the cluster applies only if its key is new.
+     *
+     * @return a future that completes or fails as {@link UkehiClient#request(RequestKey, byte[])} does.
+     */
+    public CompletableFuture<KeyedReply> submit(final RequestKey key, final byte[] command)
+    {
+        return add(CommandHead.of(key), command.clone(), messageTimeout(), Ended::keyed);
+    }
+
+    /** As {@link #submit(RequestKey, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
+    public CompletableFuture<KeyedReply> submit(final RequestKey key, final byte[] command, final Duration timeout)
+    {
+        return add(CommandHead.of(key), command.clone(), own(timeout), Ended::keyed);
+    }
+
+    /** As {@link UkehiClient#settle(RequestKey)}, for a key that was first sent within the retention. */
+    public CompletableFuture<Settlement> settle(final RequestKey key)
+    {
+        return add(CommandHead.settling(key, null), new byte[0], messageTimeout(), Ended::settlement);
+    }
+
+    /** As {@link UkehiClient#settle(RequestKey, Instant)}. */
+    public CompletableFuture<Settlement> settle(final RequestKey key, final Instant firstSentAt)
+    {
+        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], messageTimeout(),
+            Ended::settlement);
+    }
+
+    /** As {@link #settle(RequestKey, Instant)}, with a timeout as in {@link #submit(byte[], Duration)}. */
+    public CompletableFuture<Settlement> settle(final RequestKey key, final Instant firstSentAt, final Duration timeout)
+    {
+        return add(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0], own(timeout),
+            Ended::settlement);
+    }
+
+    /**
+     * As {@link #submit(byte[])}, for a command that the client's sender numbers. Submit the numbers in rising order.
+     * If a command fails without being sent, or is cancelled, the client refuses higher numbers until the program
+     * submits that number again, so that no gap arises by accident. The cluster keeps a reply for the next holder of
+     * the name until the callbacks that the future had at its completion have returned.
+     *
+     * @return a future that completes or fails as {@link UkehiClient#request(long, byte[])} does.
+     * @throws IllegalStateException if the settings have no {@link ClientContext#sender(String) name}.
+     */
+    public CompletableFuture<CommandReply> submit(final long number, final byte[] command)
+    {
+        checkNamed();
+        return add(CommandHead.of(number), command.clone(), messageTimeout(), Ended::command);
+    }
+
+    /** As {@link #submit(long, byte[])}, with a timeout as in {@link #submit(byte[], Duration)}. */
+    public CompletableFuture<CommandReply> submit(final long number, final byte[] command, final Duration timeout)
+    {
+        checkNamed();
+        return add(CommandHead.of(number), command.clone(), own(timeout), Ended::command);
+    }
+
+    /**
+     * The sender whose name the client holds.
+     *
+     * @return a future that completes or fails as {@link UkehiClient#sender()} does.
+     * @throws IllegalStateException if the settings have no {@link ClientContext#sender(String) name}.
+     */
+    public CompletableFuture<Sender> sender()
+    {
+        checkNamed();
+        final AsyncCalls.NameWait call = new AsyncCalls.NameWait(timeout(ctx.connectTimeoutNs(), false));
+        final CompletableFuture<Sender> future = call.future;
+        admit(call);
+        return future;
+    }
+
+    private void checkNamed()
+    {
+        if (null == ctx.sender())
+        {
+            throw Explanations.unnamed();
+        }
     }
 
     /**
@@ -116,16 +239,32 @@ public final class AsyncClient implements AutoCloseable
      */
     public CompletableFuture<QueryAnswer> query(final ReadConsistency consistency, final byte[] query)
     {
-        final AsyncCalls.Command before = ReadConsistency.Level.STALE == consistency.level() ? null : lastCommand.get();
-        final AsyncCalls.Query call = new AsyncCalls.Query(query.clone(), deadlineNs(), consistency, before);
+        return query(consistency, query, messageTimeout());
+    }
+
+    /** As {@link #query(ReadConsistency, byte[])}, with a timeout for the whole call. */
+    public CompletableFuture<QueryAnswer> query(
+        final ReadConsistency consistency, final byte[] query, final Duration timeout)
+    {
+        return query(consistency, query, own(timeout));
+    }
+
+    private CompletableFuture<QueryAnswer> query(
+        final ReadConsistency consistency, final byte[] query, final AsyncCalls.Timeout timeout)
+    {
+        final AsyncCalls.Command<?> before =
+            ReadConsistency.Level.STALE == consistency.level() ? null : lastCommand.get();
+        final AsyncCalls.Query call = new AsyncCalls.Query(query.clone(), timeout, consistency, before);
         final CompletableFuture<QueryAnswer> future = call.future;
         admit(call);
         return future;
     }
 
-    private CompletableFuture<CommandReply> add(final AsyncCalls.Command call)
+    private <T> CompletableFuture<T> add(
+        final CommandHead head, final byte[] bytes, final AsyncCalls.Timeout timeout, final Function<Ended, T> result)
     {
-        final CompletableFuture<CommandReply> future = call.future;
+        final AsyncCalls.Command<T> call = new AsyncCalls.Command<>(head, bytes, timeout, result);
+        final CompletableFuture<T> future = call.future;
         if (admit(call))
         {
             lastCommand.set(call);
@@ -133,9 +272,20 @@ public final class AsyncClient implements AutoCloseable
         return future;
     }
 
-    private long deadlineNs()
+    private AsyncCalls.Timeout messageTimeout()
     {
-        return ctx.nanoClock().nanoTime() + timeoutNs;
+        return timeout(timeoutNs, false);
+    }
+
+    /** Deadlines are compared by their difference, so a timeout counts as 73 years at most. */
+    private AsyncCalls.Timeout own(final Duration timeout)
+    {
+        return timeout(Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4), true);
+    }
+
+    private AsyncCalls.Timeout timeout(final long lengthNs, final boolean isOwn)
+    {
+        return new AsyncCalls.Timeout(lengthNs, ctx.nanoClock().nanoTime() + lengthNs, isOwn);
     }
 
     /** Hands a call to the client's thread, or fails its future and returns false. */
@@ -145,12 +295,16 @@ public final class AsyncClient implements AutoCloseable
         lock.lock();
         try
         {
-            refusal = awaitRoom();
+            refusal = awaitRoom(call.timeoutNs);
             if (null == refusal)
             {
                 calls.add(call);
                 count++;
                 bytes += call.length;
+            }
+            else if (call instanceof AsyncCalls.Command<?> command)
+            {
+                calls.onNotAdmitted(command);
             }
         }
         finally
@@ -167,18 +321,18 @@ public final class AsyncClient implements AutoCloseable
     }
 
     /** Returns null if there is room, or else why the call cannot be taken. */
-    private UkehiClientException awaitRoom()
+    private UkehiClientException awaitRoom(final long waitNs)
     {
         // The client's threads make the room, so they cannot wait for it.
         final boolean isCallback = isOwnThread();
         final int factor = isCallback ? 2 : 1;
-        long leftNs = isCallback ? 0 : timeoutNs;
+        long leftNs = isCallback ? 0 : waitNs;
         while (!isClosed && (count >= factor * maxCount || bytes >= factor * MAX_BYTES))
         {
             if (leftNs <= 0)
             {
                 return new ClientTimeoutException("no room for the call" +
-                    (isCallback ? " of a callback" : Explanations.within(timeoutNs)) + ": " + count + " calls with " +
+                    (isCallback ? " of a callback" : Explanations.within(waitNs)) + ": " + count + " calls with " +
                     bytes + " bytes are in flight (" + ClientContext.MAX_OUTSTANDING_PROP_NAME + ")");
             }
             try
@@ -218,7 +372,10 @@ public final class AsyncClient implements AutoCloseable
 
     private void wake()
     {
-        core.transport.port.wake();
+        if (null != core)
+        {
+            core.transport.port.wake();
+        }
         // With the media driver of another process, the idle strategy parks the thread.
         LockSupport.unpark(thread);
     }
@@ -228,6 +385,11 @@ public final class AsyncClient implements AutoCloseable
         Throwable failure = null;
         try
         {
+            if (null == core)
+            {
+                core = (null == ctx.sender() ? UkehiClient.openForQueries(ctx) : UkehiClient.open(ctx)).core;
+            }
+            calls.start(core);
             while (!isClosed && cycle())
             {
                 callbacks.watch(System.nanoTime());
@@ -246,7 +408,10 @@ public final class AsyncClient implements AutoCloseable
         calls.abandon(failure);
         try
         {
-            core.close();
+            if (null != core)
+            {
+                core.close();
+            }
         }
         finally
         {
@@ -265,6 +430,18 @@ public final class AsyncClient implements AutoCloseable
         return !core.isClosed() && !Thread.interrupted();
     }
 
+    /** Whether the client takes no more calls, because it was closed or has failed. */
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    private void beginClose()
+    {
+        refuseCalls();
+        wake();
+    }
+
     /**
      * Stops accepting calls, waits up to 5 s for those in flight, fails the rest, and frees the client's resources. It
      * then waits up to 2 s more for callbacks. All futures are complete when this method returns, unless callbacks
@@ -273,8 +450,7 @@ public final class AsyncClient implements AutoCloseable
     @Override
     public void close()
     {
-        refuseCalls();
-        wake();
+        beginClose();
         try
         {
             if (!isOwnThread())

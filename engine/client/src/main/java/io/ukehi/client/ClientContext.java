@@ -15,6 +15,7 @@ import io.ukehi.internal.client.ResponseAddress;
 import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
+import io.ukehi.once.Sender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ public final class ClientContext
     {
         ContextAccess.linkSettings = ctx -> ((ClientContext)ctx).linkSettings();
         ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
+        ContextAccess.hasIdleStrategy = ctx -> ((ClientContext)ctx).hasIdleStrategy();
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -450,6 +452,7 @@ public final class ClientContext
     private List<ClientEndpoint> members;
     private boolean needsOwnDriver;
     private boolean tellsEndpointCount = true;
+    private String sender;
 
     /** Reads settings from system properties and the environment. */
     public ClientContext()
@@ -504,6 +507,10 @@ public final class ClientContext
         settings.check(backoffMaxNs() >= backoffMinNs(), BACKOFF_MAX,
             BACKOFF_MIN_PROP_NAME + " (" + backoffMinNs() + "ns) or more", problems);
         concludeTermLength(problems);
+        if (null != sender && !Sender.isName(sender))
+        {
+            problems.add("sender = \"" + sender + "\": must have " + Sender.NAME_RULE);
+        }
         Settings.checkGiven(nanoClock, "nanoClock", problems);
         Settings.checkGiven(idleStrategy, "idleStrategy", problems);
         if (!problems.isEmpty())
@@ -579,8 +586,32 @@ public final class ClientContext
     {
         return new LinkSettings(
             ports, aeron, embeddedDriver(), useDriverInvoker(), aeronDirectoryName(), errorHandler, idleStrategy,
-            defaultIdleStrategy != idleStrategy, members, streamGroup(), responseChannel(), responseStreamId(),
+            hasIdleStrategy(), members, streamGroup(), responseChannel(), responseStreamId(),
             termLength(), fragmentLimit(), isSecured() ? securityDirectoryName() : null);
+    }
+
+    private boolean hasIdleStrategy()
+    {
+        return defaultIdleStrategy != idleStrategy;
+    }
+
+    /**
+     * Sets the name of a sender, which the client takes together with its session; null, the default, for none. The
+     * cluster then applies no command of an earlier holder of that name any more, and tells this client the last
+     * applied number. The name has no property, because every client in a process would take it from the others.
+     *
+     * @param name 1 to 64 ASCII letters, digits or characters of {@code . _ - : / @}.
+     * @see UkehiClient#sender()
+     */
+    public ClientContext sender(final String name)
+    {
+        sender = name;
+        return this;
+    }
+
+    public String sender()
+    {
+        return sender;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminReplyDecoder;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
 import io.ukehi.codecs.client.Consistency;
@@ -11,11 +12,13 @@ import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.ClientTransport;
+import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.Member;
 import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.PushSubscriptions;
@@ -136,16 +139,21 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         return thread;
     }
 
-    long offer(final DirectBuffer buffer, final int offset, final int length)
+    long offer(final CommandHead head, final DirectBuffer buffer, final int offset, final int length)
     {
         if (isClosed)
         {
             return UkehiClient.CLOSED;
         }
-        if (length > maxCommandLength)
+        if (length > maxCommandLength - head.length())
         {
             return UkehiClient.MESSAGE_TOO_LARGE;
         }
+        if (session.isNameLost())
+        {
+            return UkehiClient.NAME_LOST;
+        }
+
         isSessionWanted = true;
         if (session.hasUnknown())
         {
@@ -153,7 +161,28 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             return isConnected() ? UkehiClient.BACK_PRESSURED : absence();
         }
         session.beforeOffer();
-        return isConnected() ? session.offer(buffer, offset, length) : absence();
+        if (!isConnected())
+        {
+            return absence();
+        }
+        // An older leader would take the key for a part of the command.
+        if (!head.isPlain() && Availability.AVAILABLE != keysAndNames())
+        {
+            return Availability.PENDING == keysAndNames() ? UkehiClient.BACK_PRESSURED : UkehiClient.UNSUPPORTED;
+        }
+        return session.offer(head, buffer, offset, length);
+    }
+
+    /** What the leader says about request keys and named senders; null without a leader. */
+    Availability keysAndNames()
+    {
+        return leader.isFound() ? leader.member().keysAndNames : null;
+    }
+
+    /** The client needs its session now, although it has no command yet. */
+    void wantSession()
+    {
+        isSessionWanted = !session.isNameLost();
     }
 
     /**
@@ -364,6 +393,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
             sayGoodbye(1);
             work += loseSession(nowNs);
         }
+        isSessionWanted &= !session.isNameLost();
         final boolean isSessionDue =
             (isSessionWanted || session.hasUnknown()) && leader.isFound() && clusters.isSettled();
         return work + (isSessionDue ? session.doWork(nowNs) : 0);
@@ -382,7 +412,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         }
         transport.chooseClientId();
         leader.reconnect(leader.member(), nowNs);
-        return queries.abandon() + session.lose();
+        return queries.abandon() + session.onSessionEnd();
     }
 
     /** Without its Close the leader keeps the session and its locks, so a full stream may get time to drain. */
@@ -443,6 +473,9 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         {
             from.answer = ConnectCode.get(rawCode);
             from.knowsOtherCluster = reply.foreignMembers() > 0;
+            final short keysAndNames = reply.keysAndNamesRaw();
+            from.keysAndNames = keysAndNames > Availability.AVAILABLE.value() ?
+                Availability.OLDER_MEMBER : Availability.get(keysAndNames);
             clusters.onIdentity(from, reply.identity());
             if (clusters.isOwn(from) || clusters.isSplit())
             {
@@ -506,6 +539,16 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     }
 
     @Override
+    public void onSenderOpened(final SenderOpenedDecoder opened, final int image)
+    {
+        leader.onHeard(image);
+        if (leader.isFrom(image) && !session.isOpen())
+        {
+            session.onSenderOpened(opened, clock.nanoTime());
+        }
+    }
+
+    @Override
     public void onReply(
         final ReplyRecordDecoder reply,
         final int leaderId,
@@ -516,6 +559,12 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     {
         if (isOwn(image) && !session.onReply(reply, leaderId, image, buffer, offset, length))
         {
+            if (null != session.name)
+            {
+                // An overtaken session is still there, with its locks.
+                session.disown();
+                sayGoodbye(1);
+            }
             loseSession(clock.nanoTime());
         }
     }

@@ -3,7 +3,7 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.ReplyCode;
 
 /** Thrown if a command was rejected. It was certainly not applied. */
-public final class CommandRejectedException extends UkehiClientException
+public class CommandRejectedException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;
 

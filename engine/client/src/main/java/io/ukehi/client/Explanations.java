@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
@@ -18,6 +19,8 @@ final class Explanations
 {
     private static final String REFUSED = "the members refuse this client, which has no role now:";
     private static final String RAISE = "raise its role in the members' file roles, or give it another certificate";
+    static final String OLDER_MEMBER = "a member runs Ukehi 0.3.0 or before, and the cluster takes request keys and " +
+        "named senders only when all members know them: upgrade all members";
 
     private Explanations()
     {
@@ -35,10 +38,47 @@ final class Explanations
             ", group " + ctx.groupId() + within(timeoutNs) + ":" + absence(core));
     }
 
-    static UkehiClientException notTaken(final ClientCore core, final ClientContext ctx)
+    static UkehiClientException notTaken(final ClientCore core, final long timeoutNs)
     {
         return new ClientTimeoutException(
-            "no leader took the command" + within(ctx.messageTimeoutNs()) + ":" + earlier(core) + absence(core));
+            "no leader took the command" + within(timeoutNs) + ":" + earlier(core) + absence(core));
+    }
+
+    /** Why a command with this result of {@link UkehiClient#offer} can never be sent; null if it may be. */
+    static UkehiClientException refusal(final ClientCore core, final long result, final int length)
+    {
+        return UkehiClient.MESSAGE_TOO_LARGE == result ? tooLarge(core, length) :
+            UkehiClient.NAME_LOST == result ? core.session.name.exception() :
+            UkehiClient.UNSUPPORTED == result ? unsupported() : null;
+    }
+
+    static UkehiClientException unsupported()
+    {
+        return new CommandRejectedException(ReplyCode.REJECTED_UNSUPPORTED, OLDER_MEMBER);
+    }
+
+    static IllegalStateException unnamed()
+    {
+        return new IllegalStateException("only a sender numbers its commands: set a name with ClientContext.sender");
+    }
+
+    /** @param code of a command that has ended as {@link Outcome#REJECTED}. */
+    static UkehiClientException rejected(final ReplyCode code)
+    {
+        return switch (code)
+        {
+            case REJECTED_KEY_REUSED -> new KeyReusedException("an earlier command with this request key had other " +
+                "bytes, so this one was not applied: give each request its own key, and repeat it byte for byte");
+            case REJECTED_KEY_BARRED -> new KeyBarredException(code, "this request key was settled as never " +
+                "applied, so its command is refused: send the request with a new key if it is still wanted");
+            case REJECTED_KEY_FORGOTTEN -> new KeyBarredException(code, "this request key was settled as " +
+                "forgotten, so its command is refused: find out from the state whether an earlier one was applied");
+            case REJECTED_KEYS_FULL -> new CommandRejectedException(code, "the cluster's table of request keys is " +
+                "full, and nothing was applied under this key: try again when older keys have expired, or raise " +
+                "ukehi.keys.limit or lower ukehi.keys.retention on all members");
+            default -> new CommandRejectedException(code, "the command's number is not above the last number that " +
+                "was applied for this sender, so it was not applied: continue after Sender.lastApplied()");
+        };
     }
 
     /** Why a call is held back; empty if it is not. */
@@ -110,6 +150,14 @@ final class Explanations
                 REFUSED + refusal : "this client has the role read now, while commands need the role write: " +
                 RAISE + keys(core)));
         }
+        if (core.session.isNameLost())
+        {
+            final SenderException loss = core.session.name.exception();
+            final UkehiClientException unknown =
+                new OutcomeUnknownException(correlationId, "no reply came, and " + loss.getMessage());
+            unknown.initCause(loss);
+            return unknown;
+        }
         if (core.session.shutOuts.isTurnedAway(correlationId))
         {
             return turnedAway();
@@ -172,8 +220,16 @@ final class Explanations
 
     private static String absence(final ClientCore core)
     {
-        return !core.session.isRefused() ? members(core) : " the leader has no room for another session: " +
-            "close clients, or raise ukehi.session.limit or the members' heap";
+        return !core.session.isRefused() ? pending(core) + members(core) :
+            " the leader has no room for another session: close clients, or raise ukehi.session.limit or the " +
+            "members' heap";
+    }
+
+    /** Why keys and names have to wait; empty if they do not. */
+    private static String pending(final ClientCore core)
+    {
+        return Availability.PENDING != core.keysAndNames() ? "" : " request keys and named senders wait until the " +
+            "leader has heard every member once: start or remove the members that are missing.";
     }
 
     /** What is known of each member, one line each. */

@@ -2,6 +2,7 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.internal.client.Member;
 import io.ukehi.raft.AdminOutcome;
 import java.util.ArrayList;
@@ -133,6 +134,32 @@ final class OperatorCalls
     AdminAnswer takeSnapshot(final int memberId, final long timeoutNs)
     {
         return calls.call(() -> ask(memberId, AdminOperation.TAKE_SNAPSHOT, 0, "", timeoutNs));
+    }
+
+    /** Each answer has as many senders as fit, and the last one has none. */
+    List<SenderStatus> senders(final long timeoutNs)
+    {
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
+        calls.awaitMembers(core.leader::isFound, timeoutNs);
+        if (Availability.OLDER_MEMBER == core.keysAndNames())
+        {
+            throw Explanations.unsupported();
+        }
+        final List<SenderStatus> senders = new ArrayList<>();
+        while (true)
+        {
+            final AdminAnswer answer = askLeader(AdminOperation.LIST_SENDERS, 0,
+                senders.isEmpty() ? "" : senders.getLast().name(), Math.max(1, deadlineNs - clock.nanoTime()));
+            if (AdminOutcome.DONE != answer.outcome())
+            {
+                throw new ClientTimeoutException("no leader has listed the senders" + Explanations.within(timeoutNs));
+            }
+            if (answer.text().isEmpty())
+            {
+                return senders;
+            }
+            answer.text().lines().map(SenderStatus::parse).forEach(senders::add);
+        }
     }
 
     /** Asks the leader or a given member, again and again until it answers or the timeout has passed. */

@@ -6,8 +6,10 @@ public enum Outcome
     /** The command was committed and applied. The listener gets the state machine's reply. */
     COMMITTED,
 
-    /** @deprecated No command has this outcome: the client resends a rejected command until it has another one. */
-    @Deprecated
+    /**
+     * The cluster has refused a command with a request key or a sender's number for good, and the listener's code says
+     * why. No other command has this outcome: the client sends it again until it has another one.
+     */
     REJECTED,
 
     /**

@@ -15,7 +15,8 @@ public interface ReplyListener
      *
      * @param correlationId the id that {@link UkehiClient#offer} returned.
      * @param outcome       how the command ended.
-     * @param code          {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED},
+     * @param code          {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED}, or {@link ReplyCode#REPEATED}
+     *                      if an earlier command had the request key; the reason with {@link Outcome#REJECTED};
      *                      {@link ReplyCode#NULL_VAL} with {@link Outcome#UNKNOWN}.
      * @param index         the command's log index, greater than 0 if it was committed; otherwise 0.
      * @param token         the command's fencing token if it was committed; otherwise 0.

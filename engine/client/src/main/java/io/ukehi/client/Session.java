@@ -1,12 +1,16 @@
 package io.ukehi.client;
 
 import io.aeron.Publication;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderCode;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.internal.client.ClientPort;
 import io.ukehi.internal.client.ClientTransport;
+import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.CommandWindow;
 import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.PushSubscriptions;
@@ -16,6 +20,8 @@ import io.ukehi.internal.thread.CompiledApart;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 /**
  * The client's session in the cluster, and its commands. The client asks the leader for a session if it has none,
  * numbers its commands, and sends them again, in order, if they may be lost. Owned by the thread that uses the client.
@@ -24,6 +30,9 @@ import org.agrona.concurrent.NanoClock;
  * reads and new commands meanwhile. The session goes on sending it, so a short timeout costs no lock. If the cluster
  * answers nothing for a whole session timeout, nobody trusts a lease of this session any more. Only then does the
  * client close it, and it asks the leader until the leader confirms that the session has ended.
+ * <p>
+ * <b>The commands of a named sender outlive a session</b> that the cluster has ended: the next session of the name
+ * continues their numbers. If they cannot be sent on, the client loses the name, so that no later command leaves a gap.
  */
 final class Session
 {
@@ -69,6 +78,8 @@ final class Session
     }
 
     final ShutOuts shutOuts;
+    /** Null if the client has no sender's name. */
+    final HeldName name;
 
     private final NanoClock clock;
     private final ClientPort port;
@@ -113,6 +124,8 @@ final class Session
      * correlation id.
      */
     private long baseId;
+    /** Whether the members must keep the replies of a name's earlier holders, because no command has followed. */
+    private boolean isHoldingInherited;
 
     Session(
         final ClientContext ctx,
@@ -133,6 +146,7 @@ final class Session
         backoffMinNs = ctx.backoffMinNs();
         backoffMaxNs = ctx.backoffMaxNs();
         shutOuts = new ShutOuts(ctx);
+        name = null == ctx.sender() ? null : new HeldName(ctx.sender(), port.randomId());
         confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         answeredNs = clock.nanoTime();
@@ -143,6 +157,21 @@ final class Session
     boolean isOpen()
     {
         return State.OPEN == state || State.CONFIRMED == state;
+    }
+
+    /** Whether the client has a sender's name in its settings, and will never have that name. */
+    boolean isNameLost()
+    {
+        return null != name && name.isLost();
+    }
+
+    /** Confirms no reply from a correlation id on, because the program has not handled it; 0 confirms all again. */
+    void holdRepliesFrom(final long correlationId)
+    {
+        if (!isHoldingInherited)
+        {
+            window.holdFrom(0 == correlationId ? Long.MAX_VALUE : correlationId - baseId);
+        }
     }
 
     /**
@@ -271,7 +300,8 @@ final class Session
         {
             disown();
             stats.sessionsLost++;
-            state = State.CLOSE_DUE;
+            // Between two sessions of a name there is none to close.
+            state = NONE == id ? State.CLOSED : State.CLOSE_DUE;
             closeDueNs = nowNs;
             giveUpAll();
         }
@@ -326,17 +356,22 @@ final class Session
      *
      * @return its correlation id, greater than 0; or why it was not accepted.
      */
-    long offer(final DirectBuffer buffer, final int offset, final int length)
+    long offer(final CommandHead head, final DirectBuffer buffer, final int offset, final int length)
     {
         if (shutOuts.isShutOut())
         {
             return UkehiClient.NOT_CONNECTED;
         }
-        if (!window.hasRoom(length, windowLimit))
+        if (isHoldingInherited)
+        {
+            isHoldingInherited = false;
+            holdRepliesFrom(0);
+        }
+        if (!window.hasRoom(head.length() + length, windowLimit))
         {
             return UkehiClient.BACK_PRESSURED;
         }
-        final int recordLength = CommandWindow.recordLength(length);
+        final int recordLength = CommandWindow.recordLength(head.length() + length);
         if (gatheredLength > 0 && gatheredLength + recordLength > longestMessage() && isHeldUp())
         {
             return UkehiClient.BACK_PRESSURED;
@@ -344,7 +379,8 @@ final class Session
         state = State.CONFIRMED == state ? State.OPEN : state;
         silences.onAccepted();
         final long sequence = window.next();
-        window.add(id, buffer, offset, length);
+        head.stamp(port);
+        window.add(id, head, buffer, offset, length);
         gatheredLength += recordLength;
         stats.accepted++;
         return baseId + sequence;
@@ -428,8 +464,7 @@ final class Session
                 return 0;
             }
             openDueNs = nowNs + backoffMaxNs;
-            requests.openSession(leader.member());
-            return 1;
+            return ask(nowNs);
         }
         // No reply can come to a command that is not completely sent yet.
         progressNs = leader.member().isSending() ? nowNs : progressNs;
@@ -440,7 +475,32 @@ final class Session
         }
         final int sent = flush(nowNs);
         return leader.isFound() ?
-            sent + confirmations.doWork(leader.member(), id, window.firstUnanswered(), nowNs) : sent;
+            sent + confirmations.doWork(leader.member(), id, window.firstUnconfirmed(), nowNs) : sent;
+    }
+
+    /** Asks the leader for a session, or whether the one that was closed is gone. Returns work done. */
+    private int ask(final long nowNs)
+    {
+        final Availability names = leader.member().keysAndNames;
+        if (null == name || State.CLOSE_SENT == state)
+        {
+            requests.openSession(leader.member());
+        }
+        else if (Availability.AVAILABLE == names)
+        {
+            name.ask(requests, leader.member());
+        }
+        else if (Availability.OLDER_MEMBER == names && !name.wasTaken())
+        {
+            name.onUnsupported();
+        }
+        else
+        {
+            // The leader says so as soon as the members have agreed.
+            openDueNs = nowNs;
+            return 0;
+        }
+        return 1;
     }
 
     /** A Close has no answer, and ends the connection. The next request for a session shows whether it has worked. */
@@ -463,6 +523,17 @@ final class Session
     {
         disown();
         end();
+        if (null != name)
+        {
+            name.onOtherCluster();
+            endIfNameLost();
+        }
+    }
+
+    /** Commands that wait for the next session of a name end with the name. */
+    private void endIfNameLost()
+    {
+        state = name.isLost() && NONE == id && window.size() > 0 ? State.CLOSED : state;
     }
 
     /** A leader was found, or elected again. Commands of an earlier term may be lost. */
@@ -490,13 +561,17 @@ final class Session
         final short code = opened.codeRaw();
         final boolean isOpened = code == ConnectCode.OK.value() && opened.sessionId() > 0 && opened.window() > 0;
         final boolean isRefused = code == ConnectCode.SESSION_LIMIT.value();
+        if (isGone())
+        {
+            return true;
+        }
         if (NONE == id)
         {
             state = isRefused ? State.REFUSED : State.NONE;
             if (isOpened)
             {
                 stats.sessions++;
-                open(opened, State.OPEN);
+                open(opened.sessionId(), opened.timeoutNs(), opened.window(), State.OPEN);
             }
         }
         else if (isRefused || isOpened && opened.sessionId() != id)
@@ -506,7 +581,7 @@ final class Session
         }
         else if (isOpened && State.IN_DOUBT == state)
         {
-            open(opened, State.CONFIRMED);
+            open(id, opened.timeoutNs(), opened.window(), State.CONFIRMED);
         }
         else if (isOpened && State.CLOSE_SENT == state)
         {
@@ -515,13 +590,60 @@ final class Session
         return isOpened || isRefused;
     }
 
-    private void open(final SessionOpenedDecoder opened, final State newState)
+    /** The leader has answered the request for a sender's name. The session must not be open. */
+    void onSenderOpened(final SenderOpenedDecoder opened, final long nowNs)
+    {
+        if (null == name || name.isLost() || isGone() || isGivenUp())
+        {
+            return;
+        }
+        final boolean isOpened =
+            SenderCode.OK.value() == opened.codeRaw() && opened.sessionId() > 0 && opened.window() > 0;
+        if (NONE != id && (isOpened ? opened.sessionId() != id : opened.index() >= id) ||
+            SenderCode.SESSION_ENDED.value() == opened.codeRaw())
+        {
+            // The next session's request shows who has the name.
+            state = State.ENDED;
+        }
+        else if (isOpened)
+        {
+            onNameTaken(opened);
+        }
+        else
+        {
+            openDueNs = name.onRefused(opened) ? nowNs : openDueNs;
+            endIfNameLost();
+        }
+    }
+
+    private void onNameTaken(final SenderOpenedDecoder opened)
+    {
+        if (!name.wasTaken())
+        {
+            window.startAt(opened.lastSequence() + 1);
+            window.holdFrom(opened.firstKept());
+            isHoldingInherited = true;
+            baseId = -opened.lastSequence();
+            sentTo = window.next();
+        }
+        final boolean isNew = NONE == id;
+        if (isNew)
+        {
+            stats.sessions++;
+            window.moveTo(opened.sessionId());
+        }
+        name.onTaken(opened);
+        open(opened.sessionId(), opened.timeoutNs(), opened.window(),
+            name.isInheriting() ? State.IN_DOUBT : isNew ? State.OPEN : State.CONFIRMED);
+    }
+
+    private void open(final long sessionId, final long sessionTimeoutNs, final int limit, final State newState)
     {
         state = newState;
-        id = opened.sessionId();
+        id = sessionId;
         ownedId = shutOuts.isShutOut() ? NONE : id;
-        timeoutNs = opened.timeoutNs() > 0 ? opened.timeoutNs() : TIMEOUT_DEFAULT_NS;
-        windowLimit = Math.min(maxOutstanding, opened.window());
+        timeoutNs = sessionTimeoutNs > 0 ? sessionTimeoutNs : TIMEOUT_DEFAULT_NS;
+        windowLimit = Math.min(maxOutstanding, limit);
     }
 
     /**
@@ -542,22 +664,9 @@ final class Session
         final ReplyCode code = CODES[reply.codeRaw()];
         switch (code)
         {
-            case COMMITTED ->
-            {
-                if (window.remove(sequence))
-                {
-                    isAwaitingReply = false;
-                    obstacle = null;
-                    shutOuts.onCommitted();
-                    confirmations.onReply(length);
-                    listeners.onReply(baseId + sequence, Outcome.COMMITTED, code, reply.index(), reply.token(),
-                        buffer, offset, length);
-                }
-                else
-                {
-                    stats.late++;
-                }
-            }
+            case COMMITTED, REPEATED -> onEnded(reply, code, Outcome.COMMITTED, buffer, offset, length);
+            case REJECTED_KEY_REUSED, REJECTED_KEY_BARRED, REJECTED_KEY_FORGOTTEN, REJECTED_KEYS_FULL,
+                REJECTED_NUMBER_USED -> onEnded(reply, code, Outcome.REJECTED, buffer, offset, length);
             case SESSION_LOST ->
             {
                 return onSessionLost(reply, aeronSessionId);
@@ -582,6 +691,42 @@ final class Session
             }
         }
         return true;
+    }
+
+    /** The session in the cluster has ended a command, and keeps this reply. */
+    private void onEnded(
+        final ReplyRecordDecoder reply,
+        final ReplyCode code,
+        final Outcome outcome,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final int numberLength = null == name ? 0 : Math.min(Long.BYTES, length);
+        final long number =
+            Long.BYTES == numberLength && ReplyCode.COMMITTED == code ? buffer.getLong(offset, LITTLE_ENDIAN) : 0;
+        if (window.remove(reply.sequence()))
+        {
+            isAwaitingReply = false;
+            obstacle = null;
+            shutOuts.onCommitted();
+            confirmations.onReply(length);
+            if (number > 0)
+            {
+                name.onApplied(number);
+            }
+            listeners.onReply(baseId + reply.sequence(), outcome, code, reply.index(), reply.token(),
+                buffer, offset + numberLength, length - numberLength);
+        }
+        else if (null != name && name.isInheriting())
+        {
+            name.onInherited(reply, number, buffer, offset + numberLength, length - numberLength);
+            state = State.IN_DOUBT == state && !name.isInheriting() ? State.OPEN : state;
+        }
+        else
+        {
+            stats.late++;
+        }
     }
 
     /** A reply says {@code SESSION_LOST}. Returns whether the client keeps its session for now. */
@@ -625,6 +770,26 @@ final class Session
             resendDueNs = nowNs + backoffMinNs;
             window.rewind();
         }
+    }
+
+    /** The session has ended, and the client goes on. Returns the number of commands that have ended with it. */
+    int onSessionEnd()
+    {
+        if (null != name && shutOuts.isShutOut())
+        {
+            name.onShutOut();
+        }
+        else if (null != name && isGivenUp())
+        {
+            name.onGivenUp();
+        }
+        if (null == name || name.isLost())
+        {
+            return lose();
+        }
+        id = NONE;
+        state = State.NONE;
+        return 0;
     }
 
     /** The session has ended. Ends all unanswered commands as unknown; returns their number. */

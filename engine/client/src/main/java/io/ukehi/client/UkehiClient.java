@@ -4,14 +4,22 @@ import io.aeron.Publication;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.CommandHead;
 import io.ukehi.internal.client.LeaderFinder;
+import io.ukehi.once.KeyedReply;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Sender;
+import io.ukehi.once.Settlement;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -44,6 +52,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <b>An outcome is {@link Outcome#UNKNOWN}</b> if the client got no reply within the message timeout, or its session
  * was lost. The client then holds back its commands and all reads but stale ones, until the cluster has applied the
  * command or never will. So the next read of this client is final. The read of another client is not.
+ * <p>
+ * <b>To outlive this process</b>, give a command a {@link RequestKey}, or give the client a
+ * {@link ClientContext#sender(String) sender's name} and number its commands.
  * <p>
  * <b>A listener</b> may offer commands and queries, open and close subscriptions, and close the client. A call that
  * polls or waits throws an {@link IllegalStateException} there, and changes nothing. So does {@link #offer} during a
@@ -89,6 +100,10 @@ public final class UkehiClient implements AutoCloseable
      * not sent.
      */
     public static final long TWO_CLUSTERS = -9;
+    /** A member runs 0.3.0 or before, so the cluster takes no request keys yet. The command was not sent. */
+    public static final long UNSUPPORTED = -10;
+    /** The client has lost its sender's name, and {@link #sender()} throws the reason. The command was not sent. */
+    public static final long NAME_LOST = -11;
 
     private static final int MAX_FILTER = 8192;
 
@@ -111,6 +126,8 @@ public final class UkehiClient implements AutoCloseable
     private final long messageTimeoutNs;
     private final int maxOutstanding;
     private final NanoClock nanoClock;
+    private final long connectTimeoutNs;
+    private final CommandHead head = CommandHead.reusable();
 
     private UkehiClient(final ClientContext ctx, final boolean isSessionWanted)
     {
@@ -129,6 +146,7 @@ public final class UkehiClient implements AutoCloseable
         messageTimeoutNs = ctx.messageTimeoutNs();
         maxOutstanding = ctx.maxOutstanding();
         nanoClock = ctx.nanoClock();
+        connectTimeoutNs = ctx.connectTimeoutNs();
     }
 
     /**
@@ -140,6 +158,7 @@ public final class UkehiClient implements AutoCloseable
      * @throws ClientTimeoutException       if no leader was found within the connect timeout; it tells what each member
      *                                      said.
      * @throws TwoClustersException         if the members belong to different clusters.
+     * @throws SenderException              if the client cannot take the sender's name in the settings.
      * @throws UkehiClientException         if there is no media driver.
      */
     public static UkehiClient connect(final ClientContext ctx)
@@ -147,6 +166,11 @@ public final class UkehiClient implements AutoCloseable
         final UkehiClient client = open(ctx);
         try
         {
+            if (null != ctx.sender())
+            {
+                client.sender();
+                return client;
+            }
             client.calls.awaitMembers(
                 () -> client.core.isConnected() || client.core.transport.port.isReadOnly(), ctx.connectTimeoutNs());
             client.calls.checkMayWrite();
@@ -197,14 +221,87 @@ public final class UkehiClient implements AutoCloseable
      * @param length in bytes, 0 or more.
      * @return a correlation id, greater than 0 and greater than all before. The listener is called exactly once for it.
      * If the command was not accepted: {@link #NOT_CONNECTED}, {@link #NO_LEADER}, {@link #BACK_PRESSURED},
-     * {@link #SESSION_LIMIT}, {@link #MESSAGE_TOO_LARGE}, {@link #TWO_CLUSTERS} or {@link #CLOSED}.
+     * {@link #SESSION_LIMIT}, {@link #MESSAGE_TOO_LARGE}, {@link #TWO_CLUSTERS}, {@link #NAME_LOST} or {@link #CLOSED}.
      * @throws IndexOutOfBoundsException if the range is not within the buffer.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
+        return offer(CommandHead.PLAIN, buffer, offset, length);
+    }
+
+    /**
+     * As {@link #offer(DirectBuffer, int, int)}, for a command that the cluster applies only if its key is new. A
+     * repetition from any process ends with {@link ReplyCode#REPEATED} and the first reply. The command ends as
+     * {@link Outcome#REJECTED} if the key was used for other bytes or is barred, or if the table of keys is full. The
+     * key and one more byte count towards the length of the command.
+     *
+     * @return also {@link #UNSUPPORTED}.
+     */
+    public long offer(final RequestKey key, final DirectBuffer buffer, final int offset, final int length)
+    {
+        core.checkThread();
+        return offer(head.key(key), buffer, offset, length);
+    }
+
+    /**
+     * As {@link #offer(RequestKey, DirectBuffer, int, int)}, for a program that allocates no object for a key.
+     *
+     * @throws IllegalArgumentException if the key has not 1 to {@link RequestKey#MAX_LENGTH} bytes.
+     */
+    public long offer(
+        final DirectBuffer keyBuffer,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        core.checkThread();
+        return offer(head.key(keyBuffer, keyOffset, keyLength), buffer, offset, length);
+    }
+
+    /**
+     * As {@link #offer(DirectBuffer, int, int)}, for a command that the client's sender numbers. Numbers must rise, and
+     * may have gaps. A command whose number is not above the last applied one ends as {@link Outcome#REJECTED}. The
+     * number counts as 8 bytes towards the length of the command.
+     *
+     * @param number 1 or greater.
+     * @throws IllegalStateException if the client has no {@link ClientContext#sender(String) sender's name}.
+     */
+    public long offer(final long number, final DirectBuffer buffer, final int offset, final int length)
+    {
+        core.checkThread();
+        checkNamed();
+        return offer(head.number(number), buffer, offset, length);
+    }
+
+    private long offer(final CommandHead before, final DirectBuffer buffer, final int offset, final int length)
+    {
         core.checkThread();
         calls.checkOffer();
-        return core.offer(buffer, offset, length);
+        return core.offer(before, buffer, offset, length);
+    }
+
+    private void checkNamed()
+    {
+        if (null == core.session.name)
+        {
+            throw Explanations.unnamed();
+        }
+    }
+
+    /**
+     * The sender whose name the client holds. A client that does not have the name yet waits for it, up to the connect
+     * timeout. The client keeps the name when its session expires, and sends its commands again in the next one.
+     *
+     * @throws SenderException        if the client cannot take the name, or has lost it.
+     * @throws ClientTimeoutException if no leader has given it the name in time.
+     * @throws IllegalStateException  if the settings have no {@link ClientContext#sender(String) name}.
+     */
+    public Sender sender()
+    {
+        checkNamed();
+        return calls.awaitName(connectTimeoutNs);
     }
 
     /**
@@ -346,6 +443,55 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
+     * As {@link #request(byte[])}, for a command that the cluster applies only if its key is new. After any exception
+     * but the first two below, send the same command with the same key again, or {@link #settle} the key.
+     *
+     * @return the result of the one command with this key, which an earlier call may have sent.
+     * @throws KeyReusedException       if an earlier command with this key had other bytes.
+     * @throws KeyBarredException       if the key was settled before any command with it was applied.
+     * @throws CommandRejectedException if the table of keys is full, or a member runs 0.3.0 or before.
+     */
+    public KeyedReply request(final RequestKey key, final byte[] command)
+    {
+        return calls.request(CommandHead.of(key), command).keyed();
+    }
+
+    /**
+     * As {@link #request(byte[])}, for a command that the client's sender numbers: see
+     * {@link #offer(long, DirectBuffer, int, int)}.
+     *
+     * @throws CommandRejectedException if the number is not above the last applied one.
+     * @throws SenderException          if the client has lost its name.
+     */
+    public CommandReply request(final long number, final byte[] command)
+    {
+        checkNamed();
+        return calls.request(CommandHead.of(number), command).command();
+    }
+
+    /**
+     * Finds the final outcome of a request key, from any process, and bars the key if no command with it was applied.
+     * The request goes through the log, and throws what {@link #request(byte[])} throws; it may be repeated.
+     *
+     * @param firstSentAt when any process first sent the key, or an earlier time. The cluster answers
+     *                    {@link Settlement.Forgotten} if it may have forgotten or lost a key of that time.
+     * @throws CommandRejectedException if there is no room to bar the key, or a member runs 0.3.0 or before.
+     */
+    public Settlement settle(final RequestKey key, final Instant firstSentAt)
+    {
+        return calls.request(CommandHead.settling(key, Objects.requireNonNull(firstSentAt)), new byte[0]).settlement();
+    }
+
+    /**
+     * As {@link #settle(RequestKey, Instant)}, for a key that was first sent within the retention,
+     * {@code ukehi.keys.retention}. For an older key the answer {@link Settlement.NeverApplied} may be wrong.
+     */
+    public Settlement settle(final RequestKey key)
+    {
+        return calls.request(CommandHead.settling(key, null), new byte[0]).settlement();
+    }
+
+    /**
      * As {@link #request(DirectBuffer, int, int, MutableDirectBuffer)}, but other commands may be outstanding.
      *
      * @param others called for other commands that end meanwhile.
@@ -357,7 +503,7 @@ public final class UkehiClient implements AutoCloseable
         final MutableDirectBuffer reply,
         final ReplyListener others)
     {
-        return calls.request(buffer, offset, length, reply, others);
+        return calls.request(CommandHead.PLAIN, buffer, offset, length, reply, others);
     }
 
     /**
@@ -646,6 +792,31 @@ public final class UkehiClient implements AutoCloseable
     public List<ClusterMember> members(final Duration timeout)
     {
         return ClusterMember.parse(operator.askLeader(AdminOperation.LIST_MEMBERS, 0, "", nanos(timeout)).text());
+    }
+
+    /**
+     * The names of senders, in their order, as the leader reports them.
+     *
+     * @throws ClientTimeoutException   if no leader answers in time.
+     * @throws CommandRejectedException if a member runs 0.3.0 or before.
+     */
+    public List<SenderStatus> senders(final Duration timeout)
+    {
+        return operator.senders(nanos(timeout));
+    }
+
+    /**
+     * Removes a sender's name with its last number and its replies, so that the next holder begins at 0. The request
+     * goes through the log, and throws what {@link #request(byte[])} throws.
+     *
+     * @return {@link AdminOutcome#DONE}; {@link AdminOutcome#NO_SUCH_MEMBER} if there is no such name;
+     *         {@link AdminOutcome#BUSY} while its holder has a session; {@link AdminOutcome#INVALID} if this client
+     *         lacks the role admin.
+     * @throws IllegalArgumentException if no sender can have that name.
+     */
+    public AdminAnswer removeSender(final String name)
+    {
+        return calls.request(CommandHead.removing(name), new byte[0]).removal(name);
     }
 
     /**

@@ -3,13 +3,17 @@ package io.ukehi.client;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.client.CommandHead;
+import io.ukehi.once.Sender;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The calls of {@link UkehiClient} that wait for a leader, a reply or an answer. All of them wait in {@link #turn},
@@ -36,6 +40,9 @@ final class WaitingCalls
     /** The command or query that is waited for, or 0; and how it has ended, or null. */
     private long commandId;
     private Outcome outcome;
+    private ReplyCode replyCode;
+    private long replyIndex;
+    private long replyToken;
     private long queryId;
     private QueryCode queryCode;
     private String queryFailure;
@@ -120,8 +127,34 @@ final class WaitingCalls
         }
     }
 
+    /** Sends a command of any kind, and waits until the cluster has ended it. */
+    Ended request(final CommandHead head, final byte[] command)
+    {
+        final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        final int length = request(head, new UnsafeBuffer(command), 0, command.length, reply, null);
+        return new Ended(replyCode, replyIndex, replyToken, AsyncCalls.copy(reply, 0, length));
+    }
+
+    /** Waits until the client has its sender's name, and the replies of earlier holders. */
+    Sender awaitName(final long timeoutNs)
+    {
+        final HeldName name = core.session.name;
+        if (!name.isReady())
+        {
+            core.wantSession();
+            awaitMembers(() -> name.isReady() || name.isLost() || core.transport.port.isReadOnly(), timeoutNs);
+            checkMayWrite();
+        }
+        if (name.isLost())
+        {
+            throw name.exception();
+        }
+        return name;
+    }
+
     /** As {@link UkehiClient#request}. */
     int request(
+        final CommandHead head,
         final DirectBuffer buffer,
         final int offset,
         final int length,
@@ -136,18 +169,19 @@ final class WaitingCalls
             final long sessionCount = core.stats.sessions;
             core.session.onNewCommand();
             long id;
-            while ((id = core.offer(buffer, offset, length)) < 0)
+            while ((id = core.offer(head, buffer, offset, length)) < 0)
             {
-                if (UkehiClient.MESSAGE_TOO_LARGE == id)
+                final UkehiClientException refusal = Explanations.refusal(core, id, head.length() + length);
+                if (null != refusal)
                 {
-                    throw Explanations.tooLarge(core, length);
+                    throw refusal;
                 }
                 checkMayWrite();
                 core.checkUsable();
                 if (!turn(deadlineNs))
                 {
                     checkInterrupt("before the command was taken");
-                    throw Explanations.notTaken(core, ctx);
+                    throw Explanations.notTaken(core, ctx.messageTimeoutNs());
                 }
                 if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))
                 {
@@ -255,6 +289,9 @@ final class WaitingCalls
         if (correlationId == commandId)
         {
             outcome = newOutcome;
+            replyCode = code;
+            replyIndex = index;
+            replyToken = token;
             keep(buffer, offset, length);
         }
         else if (null == others)

@@ -11,6 +11,7 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.ReplicaListener;
@@ -18,26 +19,37 @@ import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.ClaimResult;
+import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SenderClaim;
+import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.Verdict;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** A cluster of one with the engine's own replica, log and snapshots. It has no files, no threads and no clock. */
 final class MemberInMemory<M extends StateMachine> implements ReplicaListener
 {
     private static final int MAX_LENGTH = 1023 * 1024;
     private static final int HEADER_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
-    private static final long CLIENT_ID = 1;
+    private static final long QUERY_CLIENT_ID = 1;
+    /** The default retention of a node. */
+    private static final KeyTerms KEYS = new KeyTerms(1L << 30, TimeUnit.HOURS.toNanos(1));
     /** No election and no heartbeat is due while a test lets time pass. */
     private static final long YEAR_NS = TimeUnit.DAYS.toNanos(365);
     /** The client sends no keep-alives, so its session must not expire. */
@@ -61,7 +73,9 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     /** Of the state machine after the last start, before the new term, which may change its state. */
     long recoveredDigest;
     private boolean isShutOut;
-    private long sequence;
+    private long clientId = 1;
+    /** The sender's name that the client holds; null for none. */
+    private String senderName;
     private byte[] answer;
     /** Thrown after the cycle, so that the replica can go on. */
     private QueryFailedException queryFailure;
@@ -79,6 +93,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     {
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         config.newIdentity = 1;
+        config.keys = KEYS;
         config.heartbeatIntervalNs = YEAR_NS;
         config.electionTimeoutMinNs = 2 * YEAR_NS;
         config.electionTimeoutMaxNs = 3 * YEAR_NS;
@@ -99,11 +114,13 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         runUntil(() -> Role.LEADER == replica.raft().role());
     }
 
-    byte[] apply(final byte[] command)
+    /** Sends an entry of the {@link CommandLayout} with the bytes after its block. Returns how it has ended. */
+    Result apply(final int type, final byte[] head, final byte[] command)
     {
-        if (command.length > MAX_LENGTH)
+        if (head.length + command.length > MAX_LENGTH)
         {
-            throw new IllegalArgumentException("a command has at most " + MAX_LENGTH + " bytes: " + command.length);
+            throw new IllegalArgumentException(
+                "a command has at most " + MAX_LENGTH + " bytes: " + (head.length + command.length));
         }
         if (isShutOut)
         {
@@ -111,17 +128,67 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         }
         if (0 == sessionId)
         {
-            sequence = 0;
-            runUntil(() -> replica.gate().open(CLIENT_ID) >= 0);
+            openSession();
         }
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[HEADER_LENGTH + command.length]);
-        new SessionCommandEntryEncoder().wrap(payload, 0).sessionId(sessionId).sequence(++sequence)
+
+        final SessionState session = replica.sessions().get(sessionId);
+        final long sequence = session.lastSequence() + 1;
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[HEADER_LENGTH + head.length + command.length]);
+        new SessionCommandEntryEncoder().wrap(payload, 0).sessionId(sessionId).sequence(sequence)
             .firstUnanswered(sequence);
-        payload.putBytes(HEADER_LENGTH, command);
-        answer = null;
-        runUntil(() -> replica.gate().propose(CLIENT_ID, payload, 0, payload.capacity()) >= 0);
-        Invariant.check(null != answer, "a command is applied", sequence);
-        return answer;
+        payload.putBytes(HEADER_LENGTH, head);
+        payload.putBytes(HEADER_LENGTH + head.length, command);
+        runUntil(() -> replica.gate().propose(clientId, type, payload, 0, payload.capacity()) >= 0);
+        Invariant.check(session.hasReply(sequence), "a command is applied", sequence);
+        return resultOf(session, sequence);
+    }
+
+    /** A kept reply. Its number is 0 unless a sender has given it one. */
+    record Result(Verdict verdict, long number, long index, long token, byte[] reply)
+    {
+    }
+
+    private static Result resultOf(final SessionState session, final long sequence)
+    {
+        final int numberLength = null == session.sender() ? 0 : SessionState.NUMBER_LENGTH;
+        final int offset = session.replyOffset(sequence);
+        final byte[] reply = new byte[session.replyLength(sequence) - numberLength];
+        session.replyBuffer().getBytes(offset + numberLength, reply);
+        return new Result(
+            session.verdict(sequence), 0 == numberLength ? 0 : session.replyBuffer().getLong(offset, LITTLE_ENDIAN),
+            session.replyIndex(sequence), session.replyToken(sequence), reply);
+    }
+
+    private void openSession()
+    {
+        final SenderState holder = null == senderName ? null : replica.sessions().senders().get(senderName);
+        final SenderClaim claim = null == senderName ? null :
+            new SenderClaim(senderName, "the tester", clientId, null == holder ? 0 : holder.holderId());
+        runUntil(() -> replica.gate().open(clientId, null, claim) >= 0);
+        Invariant.check(0 != sessionId, "the tester gets a session", clientId);
+    }
+
+    /** The client ends, and another one takes a sender's name. Returns the kept replies of that name. */
+    List<Result> takeName(final String name)
+    {
+        closeSession();
+        clientId++;
+        senderName = name;
+        openSession();
+        final SessionState session = replica.sessions().get(sessionId);
+        return LongStream.rangeClosed(session.firstUnanswered(), session.lastSequence())
+            .mapToObj(sequence -> resultOf(session, sequence)).toList();
+    }
+
+    boolean hasName()
+    {
+        return null != senderName;
+    }
+
+    @Override
+    public void onClaimed(final long ofClientId, final ClaimResult result, final SenderState sender)
+    {
+        sessionId = ClaimResult.OK == result ? sender.session().id() : 0;
     }
 
     byte[] query(final byte[] query)
@@ -129,7 +196,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         answer = null;
         queryFailure = null;
         check(replica.query(
-            CLIENT_ID, 1, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(query), 0, query.length));
+            QUERY_CLIENT_ID, 1, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(query), 0, query.length));
         runUntil(() -> null != answer);
         if (null != queryFailure)
         {
@@ -229,7 +296,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     }
 
     @Override
-    public void onSessionOpened(final long clientId, final SessionState session)
+    public void onSessionOpened(final long ofClientId, final SessionState session)
     {
         sessionId = session.id();
     }
@@ -255,7 +322,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
 
     void closeSession()
     {
-        runUntil(() -> replica.gate().close(CLIENT_ID) >= 0);
+        runUntil(() -> replica.gate().close(clientId) >= 0);
     }
 
     @Override

@@ -1,8 +1,18 @@
 package io.ukehi.testkit;
 
+import io.ukehi.codecs.entry.KeyedCommandEntryEncoder;
+import io.ukehi.codecs.entry.NumberedCommandEntryEncoder;
+import io.ukehi.codecs.entry.SettleEntryEncoder;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.statemachine.PushReader;
+import io.ukehi.internal.statemachine.Verdict;
+import io.ukehi.once.KeyedReply;
+import io.ukehi.once.NumberedReply;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Sender;
+import io.ukehi.once.Settlement;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
@@ -13,8 +23,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs a state machine in a unit test, on the calling thread, without files, network or waiting.
@@ -64,7 +76,119 @@ public final class StateMachineTester<M extends StateMachine>
     /** Applies a client's command, and returns the reply. The first command opens the client's session. */
     public byte[] apply(final byte[] command)
     {
-        return compared("replies to a command", member -> List.of(member.apply(command))).getFirst();
+        return send(EntryType.SESSION_COMMAND, new byte[0], command).reply();
+    }
+
+    /**
+     * Applies a command only if its key is new, as a cluster does. The tester keeps a key for an hour of cluster time.
+     *
+     * @return the result of the one command with this key.
+     * @throws IllegalStateException if a cluster would refuse the command: the key was used for other bytes, or is
+     *                               barred.
+     */
+    public KeyedReply apply(final RequestKey key, final byte[] command)
+    {
+        final UnsafeBuffer head = new UnsafeBuffer(new byte[KeyedCommandEntryEncoder.BLOCK_LENGTH + key.length()]);
+        new KeyedCommandEntryEncoder().wrap(head, 0).keyLength((short)key.length());
+        key.putInto(head, KeyedCommandEntryEncoder.BLOCK_LENGTH);
+        final MemberInMemory.Result result = send(EntryType.KEYED_COMMAND, head.byteArray(), command);
+        return switch (result.verdict())
+        {
+            case APPLIED, REPEATED ->
+                new KeyedReply(result.index(), result.token(), result.reply(), Verdict.REPEATED == result.verdict());
+            case KEY_REUSED -> throw new IllegalStateException("the key " + key + " was used for other bytes");
+            case KEYS_FULL -> throw new IllegalStateException("the table of keys is full: advance the time");
+            default -> throw new IllegalStateException("the key " + key + " is barred, because it was settled");
+        };
+    }
+
+    /** Finds the final outcome of a key that was first sent within the last hour, and bars it if it is new. */
+    public Settlement settle(final RequestKey key)
+    {
+        return settle(key, 0);
+    }
+
+    /** As {@link #settle(RequestKey)}, for a key that was first sent at a cluster time: see {@link #now()}. */
+    public Settlement settle(final RequestKey key, final Instant firstSentAt)
+    {
+        return settle(key, Math.max(1, TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, firstSentAt))));
+    }
+
+    private Settlement settle(final RequestKey key, final long firstSentNs)
+    {
+        final UnsafeBuffer head = new UnsafeBuffer(new byte[SettleEntryEncoder.BLOCK_LENGTH + key.length()]);
+        new SettleEntryEncoder().wrap(head, 0).firstSentNs(firstSentNs).ageNs(0);
+        key.putInto(head, SettleEntryEncoder.BLOCK_LENGTH);
+        final MemberInMemory.Result result = send(EntryType.SETTLE, head.byteArray(), new byte[0]);
+        return switch (result.verdict())
+        {
+            case REPEATED -> new Settlement.Applied(result.index(), result.token(), result.reply());
+            case KEY_BARRED -> new Settlement.NeverApplied();
+            case KEY_FORGOTTEN -> new Settlement.Forgotten();
+            default -> throw new IllegalStateException("the table of keys is full: advance the time");
+        };
+    }
+
+    /**
+     * Ends the client's session, and lets a new client take a sender's name, as a process does after a restart. Later
+     * commands come from that client.
+     *
+     * @throws IllegalArgumentException if no sender can have that name.
+     */
+    public Sender sender(final String name)
+    {
+        if (!Sender.isName(name))
+        {
+            throw new IllegalArgumentException("a sender's name has " + Sender.NAME_RULE + ": \"" + name + "\"");
+        }
+        members.getLast().takeName(name);
+        final List<NumberedReply> replies = members.getFirst().takeName(name).stream()
+            .filter(kept -> Verdict.APPLIED == kept.verdict() && kept.number() > 0)
+            .map(kept -> new NumberedReply(kept.number(), kept.index(), kept.token(), kept.reply())).toList();
+        compareStates("after a sender has taken its name");
+        return new TestedSender(name, replies, members.getFirst());
+    }
+
+    private record TestedSender(String name, List<NumberedReply> newestReplies, MemberInMemory<?> member)
+        implements Sender
+    {
+        @Override
+        public long lastApplied()
+        {
+            return member.replica.sessions().senders().get(name).lastNumber();
+        }
+    }
+
+    /**
+     * Applies a command that the {@link #sender} numbers, and returns the reply.
+     *
+     * @throws IllegalStateException if the client has no name, or the number is not above the last applied one.
+     */
+    public byte[] apply(final long number, final byte[] command)
+    {
+        if (!members.getFirst().hasName())
+        {
+            throw new IllegalStateException("only a sender numbers its commands: call sender(name) first");
+        }
+        final UnsafeBuffer head = new UnsafeBuffer(new byte[NumberedCommandEntryEncoder.BLOCK_LENGTH]);
+        new NumberedCommandEntryEncoder().wrap(head, 0).number(number);
+        final MemberInMemory.Result result = send(EntryType.NUMBERED_COMMAND, head.byteArray(), command);
+        if (Verdict.APPLIED != result.verdict())
+        {
+            throw new IllegalStateException("the number " + number + " is not above the sender's last applied one");
+        }
+        return result.reply();
+    }
+
+    private MemberInMemory.Result send(final int type, final byte[] head, final byte[] command)
+    {
+        final List<MemberInMemory.Result> results = new ArrayList<>();
+        compared("replies to a command", member ->
+        {
+            results.add(member.apply(type, head, command));
+            return List.of(results.getLast().reply());
+        });
+        return results.getFirst();
     }
 
     /**

@@ -167,6 +167,15 @@ final class ClusterReporter implements ClusterListener
             "of the others. The limit falls when no member has room for it");
     }
 
+    @Override
+    public void onLittleKeyMemory(final long capacity, final long keyLimit)
+    {
+        report.accept("member " + memberId + " has planned for " + mebibytes(capacity) + " of request keys, and its " +
+            "group may keep " + mebibytes(keyLimit) + ": the member may take more memory than it has planned. Give " +
+            "all members the same " + NodeContext.KEYS_LIMIT_PROP_NAME + ". The limit falls when no member has " +
+            "planned for it");
+    }
+
     private static String mebibytes(final long bytes)
     {
         return String.format("%.1f MiB", bytes / (double)(1 << 20));

@@ -28,6 +28,8 @@ final class MemberLinks
     private final ErrorLog errors;
     private final Runnable onCorrected;
     private AddressOverrides overrides;
+    /** Any thread: where clients reach the members, as {@code ID=HOST:PORT} with commas; empty if none is known. */
+    volatile String clientEndpoints = "";
     private long correctionDueNs;
     private boolean hasTime;
 
@@ -94,6 +96,7 @@ final class MemberLinks
         }
         aeron.peers().members(endpoints);
         aeron.frontend().onMembers(index, forClients.toString());
+        clientEndpoints = forClients.toString();
     }
 
     /** Writes changed addresses into the log, if this member leads. Returns the work done. */

@@ -95,7 +95,8 @@ final class NodeAdmin
             case ADD_MEMBER, ADD_LEARNER, REMOVE_MEMBER, REPLACE_MEMBER, PROMOTE_MEMBER ->
                 changes.change(operation, targetId, member, clock.nanoTime(), answer);
             case LIST_MEMBERS -> answer.onEnded(AdminCode.DONE, changes.describe());
-            case NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);
+            // ClientService lists the senders.
+            case LIST_SENDERS, NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);
         }
     }
 

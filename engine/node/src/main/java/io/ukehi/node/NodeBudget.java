@@ -10,6 +10,7 @@ import io.ukehi.internal.replica.BackupStream;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.Streams;
 import io.ukehi.internal.shm.DriverDirectory;
+import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.internal.tcp.TcpLimits;
@@ -45,8 +46,8 @@ final class NodeBudget
     /** Each reader of a snapshot has up to three buffers for a record, and the other sources share three. */
     private static final int SOURCE_BUFFERS = 3 * (BackupStream.LIMIT + 1);
 
-    /** The tables of commands in flight, of skipped commands, and of topics. */
-    private static final long TABLES_LENGTH = 10 * MIB;
+    /** The tables of commands in flight, of skipped commands, of topics, and of senders' names. */
+    private static final long TABLES_LENGTH = 14 * MIB;
 
     /** A subscription with the longest filter. */
     private static final long SUBSCRIPTION_LENGTH = 9 * 1024;
@@ -86,6 +87,7 @@ final class NodeBudget
     final int clients;
     final int timerLimit;
     final long keptRepliesLength;
+    final long keysLimit;
     final long requestPoolLength;
     final long replyPoolLength;
     final long subscriberPoolLength;
@@ -105,6 +107,7 @@ final class NodeBudget
         this.context = context;
         this.machine = machine;
         final long heap = machine.heap / context.groups();
+        keysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
         final ClientFrontendConfig frontend = context.frontendConfig();
 
         final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
@@ -207,10 +210,15 @@ final class NodeBudget
         return (long)SEGMENTS_IN_MEMORY * context.segmentLength();
     }
 
+    private long keysLength()
+    {
+        return Keys.memoryLength(keysLimit, context.maxReplyLength());
+    }
+
     private long lengthWithoutClients()
     {
-        return machine.heap + context.groups() * (directLength(context) + stateLength() + logLength()) + JVM_LENGTH +
-            driverLength + membersLength;
+        return machine.heap + context.groups() * (directLength(context) + stateLength() + logLength() + keysLength()) +
+            JVM_LENGTH + driverLength + membersLength;
     }
 
     /** Most memory that the process takes. */
@@ -241,8 +249,9 @@ final class NodeBudget
             ", other " + mib(fixedHeapLength()) + ")" +
             (heapLength() < heap ? ", and the rest is the state machine's" : ""),
             "direct memory" + each + ": " + mib(directLength(context) + stateLength()) + " MiB (queues " +
-            mib(directLength(context)) + ", state " + mib(stateLength()) + "), and " + mib(logLength()) +
-            " MiB beside it for the log",
+            mib(directLength(context)) + ", state " + mib(stateLength()) + "), and beside it " + mib(logLength()) +
+                " MiB for the log and up to " + mib(keysLength()) + " MiB for " + mib(keysLimit) +
+                " MiB of request keys",
             0 == streamsLength ? "shared memory: the external media driver decides" :
             "shared memory: " + mib(sharedLength()) + " MiB (media driver " + mib(driverLength) + ", members " +
             mib(membersLength) + ", clients " + mib(streamsLength) + ")",

@@ -1,8 +1,5 @@
 package io.ukehi.node;
 
-import static java.util.concurrent.TimeUnit.MICROSECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.aeron.CommonContext;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.aeron.DriverSecurity;
@@ -14,6 +11,7 @@ import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
@@ -46,6 +44,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
@@ -55,6 +54,9 @@ import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
+
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
  * The settings of a node, with fluent setters. {@link UkehiNode#launch} calls {@link #conclude()}, which checks the
@@ -615,6 +617,44 @@ public final class NodeContext
     public int timerLimit()
     {
         return settings.intOf(TIMER_LIMIT);
+    }
+
+    public static final String KEYS_LIMIT_PROP_NAME = "ukehi.keys.limit";
+    static final Setting<Long> KEYS_LIMIT = ALL.size(KEYS_LIMIT_PROP_NAME, 0, 0, 64L << 30);
+
+    /**
+     * The bytes of request keys for which this member has memory. A key takes about 60 bytes beside its own bytes and
+     * its reply. With 0, the limit is a sixteenth of the size of the group's heap, but the keys are not on the heap.
+     * The members agree on the lowest value.
+     */
+    public NodeContext keysLimit(final long value)
+    {
+        return set(KEYS_LIMIT, value);
+    }
+
+    public long keysLimit()
+    {
+        return settings.get(KEYS_LIMIT);
+    }
+
+    public static final String KEYS_RETENTION_PROP_NAME = "ukehi.keys.retention";
+    static final Setting<Long> KEYS_RETENTION = ALL.time(KEYS_RETENTION_PROP_NAME, HOUR, SECOND, 366 * 24 * HOUR);
+
+    /** How long the cluster keeps a request key, in cluster time. The members agree on the lowest value. */
+    public NodeContext keysRetentionNs(final long value)
+    {
+        return set(KEYS_RETENTION, value);
+    }
+
+    public long keysRetentionNs()
+    {
+        return settings.get(KEYS_RETENTION);
+    }
+
+    /** As {@link #keysRetentionNs(long)}. */
+    public NodeContext keysRetention(final Duration value)
+    {
+        return keysRetentionNs(TimeUnit.NANOSECONDS.convert(value));
     }
 
     public static final String PUSH_RETENTION_PROP_NAME = "ukehi.push.retention";
@@ -1498,6 +1538,7 @@ public final class NodeContext
         config.repairTimeoutNs = repairTimeoutNs();
         config.slowDiskThresholdNs = slowDiskThresholdNs();
         config.slowDiskTimeoutNs = slowDiskTimeoutNs();
+        config.keys = new KeyTerms(budget().keysLimit, keysRetentionNs());
         return config;
     }
 

@@ -74,6 +74,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     final DropCounters drops = new DropCounters();
     final EmbeddedCommands commands;
     final EmbeddedRequests requests;
+    final NodeClients clients;
     final NodeDriver driver;
     final NodeAeron aeron;
     final NodeStorage storage;
@@ -116,6 +117,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
+        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
     }
 
@@ -287,6 +289,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     @Override
     public void release()
     {
+        // First, so that their calls in flight can end and their sessions are closed.
+        CloseHelper.close(errors, clients);
         handOver();
         if (null != invokedCycle)
         {

@@ -22,6 +22,7 @@ final class NodeReplica
     final Replica replica;
     final ReplicaEvents events;
     final NodeAdmin admin;
+    final MemberLinks links;
     private final PeerAdapter adapter;
     private final StageProbe probe;
     private volatile Configuration configuration;
@@ -57,8 +58,7 @@ final class NodeReplica
         Stage.start(parts.clock);
         probe = Stage.isOn() ? new StageProbe(memberId, replica) : null;
         aeron.listen(adapter, this::onPeerMessage, raft::introduce);
-        final MemberLinks links =
-            new MemberLinks(aeron, parts.errors, storage.overrides(raft), storage::forgetAddresses);
+        links = new MemberLinks(aeron, parts.errors, storage.overrides(raft), storage::forgetAddresses);
         links.onConfiguration(raft.configuration(), raft.configurationIndex());
         admin = new NodeAdmin(
             memberId, replica, links, CHANGE_TIMEOUT_FACTOR * context.electionTimeoutMaxNs(), parts.events,

@@ -1,5 +1,7 @@
 package io.ukehi.node;
 
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
@@ -18,8 +20,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A running member of a cluster, embedded in this process. Only the leader takes commands here: to send from any
- * member, use a client of {@code io.ukehi.client}, which finds the leader.
+ * A running member of a cluster, embedded in this process. Only the leader takes the commands of {@link #submit} and
+ * {@link #offer}. To send from any member, use {@link #client()}, which finds the leader.
  * <pre>
  *   try (UkehiNode node = UkehiNode.launch(new NodeContext().alone().stateMachine(new MyStateMachine())))
  *   {
@@ -106,6 +108,41 @@ public final class UkehiNode implements AutoCloseable
     public CompletableFuture<CommandResult> submit(final byte[] command)
     {
         return submit(new UnsafeBuffer(command), 0, command.length);
+    }
+
+    /**
+     * The node's own client, which sends commands and queries to the leader from any member. It returns at once, also
+     * if there is no leader: calls wait for one until their deadlines. The client uses this node's media driver,
+     * members and certificate, and takes a place among the clients of each member. All threads share it, and it is
+     * closed with the node.
+     *
+     * @throws IllegalStateException if the node has stopped.
+     */
+    public AsyncClient client()
+    {
+        checkRunning();
+        return parts.clients.shared();
+    }
+
+    /**
+     * As {@link #client()}, but opens a further client with its own settings, such as a sender's name or timeouts. The
+     * node sets the endpoints, the cluster, the group, the media driver and the security in the context.
+     *
+     * @throws io.ukehi.client.ClientConfigurationException if other settings are wrong.
+     * @throws IllegalStateException                        if the node has stopped.
+     */
+    public AsyncClient client(final ClientContext settings)
+    {
+        checkRunning();
+        return parts.clients.open(settings);
+    }
+
+    private void checkRunning()
+    {
+        if (isStopped())
+        {
+            throw new IllegalStateException("the node has stopped", failure());
+        }
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
@@ -12,6 +10,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.ukehi.Await;
 import io.ukehi.codecs.client.CommandEncoder;
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectEncoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
@@ -31,6 +30,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A client that knows the protocol and abuses it. It has its own media driver, listens on a few streams of one channel,
@@ -134,7 +135,7 @@ final class HostileClient implements AutoCloseable
         final int at = command.limit();
         record.wrap(buffer, at)
             .length(3 * Long.BYTES + COMMAND_LENGTH)
-            .reserved(0)
+            .kind(CommandKind.PLAIN)
             .sessionId(session)
             .sequence(sequence)
             .firstUnanswered(firstUnanswered);

@@ -16,6 +16,7 @@ import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.connection.FragmentReceiver;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;
+import io.ukehi.internal.os.ThisProcess;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -235,6 +236,18 @@ public final class AeronClientPort implements ClientPort
     public long randomId()
     {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+
+    @Override
+    public long epochNs()
+    {
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    }
+
+    @Override
+    public String processName()
+    {
+        return ThisProcess.name();
     }
 
     @Override

@@ -52,6 +52,12 @@ public interface ClientPort extends AutoCloseable
     /** A random number greater than 0. */
     long randomId();
 
+    /** The time of day in nanoseconds since the epoch. */
+    long epochNs();
+
+    /** Tells people which process this is: at most 64 printable ASCII characters. */
+    String processName();
+
     /** Passes fragments to the receiver. Returns work done. */
     int poll();
 

@@ -10,7 +10,8 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * The commands of a session that are in flight. They are stored as records of a Command message, so that the client can
- * send them from here, and send them again if they may be lost. Commands are numbered from 1 in each session.
+ * send them from here, and send them again if they may be lost. Commands are numbered from 1 in each session,
+ * except that the sessions of a named sender continue each other's numbers.
  * <pre>
  *   answered ... | firstUnanswered ...... nextToSend - 1 | nextToSend ......... last | last + 1
  *                | sent to this leader, some answered    | to be sent (again)        | the next command
@@ -35,6 +36,8 @@ public final class CommandWindow
     private long nextToTime = 1;
     private long nextToExpire = 1;
     private int unanswered;
+    /** The members must keep the replies from this number on, although they have come. */
+    private long heldFrom = Long.MAX_VALUE;
 
     /**
      * @param capacity most commands.
@@ -54,11 +57,40 @@ public final class CommandWindow
     /** A session begins, and with it the numbers of its commands. */
     public void clear()
     {
-        ring.startAt(1);
-        nextToSend = 1;
-        nextToTime = 1;
-        nextToExpire = 1;
+        startAt(1);
+    }
+
+    /** Drops all commands. The next one gets this number. */
+    public void startAt(final long sequence)
+    {
+        ring.startAt(sequence);
+        nextToSend = sequence;
+        nextToTime = sequence;
+        nextToExpire = sequence;
         unanswered = 0;
+        heldFrom = Long.MAX_VALUE;
+    }
+
+    /** The commands that have not ended belong to another session from now on, and must be sent again. */
+    public void moveTo(final long session)
+    {
+        for (long sequence = ring.first(); sequence < ring.next(); sequence++)
+        {
+            record.wrap(ring.buffer(), ring.offset(sequence)).sessionId(session);
+        }
+        rewind();
+    }
+
+    /** Confirms no reply from a number on; {@link Long#MAX_VALUE} confirms each one that has come. */
+    public void holdFrom(final long sequence)
+    {
+        heldFrom = sequence;
+    }
+
+    /** Lowest number whose reply the members must keep. */
+    public long firstUnconfirmed()
+    {
+        return Math.min(heldFrom, ring.first());
     }
 
     /** Commands that have not ended. */
@@ -82,7 +114,7 @@ public final class CommandWindow
     /** Whether there is room for another command within a limit of commands. */
     public boolean hasRoom(final int length, final int limit)
     {
-        if (span() >= Math.min(limit, capacity))
+        if (span() >= capacity || ring.next() - firstUnconfirmed() >= limit)
         {
             return false;
         }
@@ -101,20 +133,25 @@ public final class CommandWindow
     }
 
     /** Adds a command to be sent in a session. {@link #hasRoom} must be true. */
-    public void add(final long session, final DirectBuffer buffer, final int offset, final int length)
+    public void add(
+        final long session, final CommandHead head, final DirectBuffer buffer, final int offset, final int length)
     {
         final long sequence = ring.next();
-        final int recordLength = recordLength(length);
+        final int recordLength = recordLength(head.length + length);
         final int at = ring.add(recordLength);
         final MutableDirectBuffer bytes = ring.buffer();
         // The padding is zero.
         bytes.putLong(at + recordLength - Long.BYTES, 0);
         record.wrap(bytes, at)
-            .length(HEAD_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset() + length)
-            .reserved(0)
+            .length(HEAD_LENGTH - CommandRecordEncoder.sessionIdEncodingOffset() + head.length + length)
+            .kind(head.kind)
             .sessionId(session)
             .sequence(sequence);
-        bytes.putBytes(at + HEAD_LENGTH, buffer, offset, length);
+        if (head.length > 0)
+        {
+            bytes.putBytes(at + HEAD_LENGTH, head.bytes, 0, head.length);
+        }
+        bytes.putBytes(at + HEAD_LENGTH + head.length, buffer, offset, length);
         isAnswered[slot(sequence)] = false;
         unanswered++;
     }
@@ -175,7 +212,7 @@ public final class CommandWindow
     public int take(final long first, final int maxBytes)
     {
         final MutableDirectBuffer bytes = ring.buffer();
-        final long firstUnanswered = ring.first();
+        final long firstUnanswered = firstUnconfirmed();
         final int begin = ring.offset(first);
         int end = begin;
         long sequence = first;

@@ -1,12 +1,13 @@
 package io.ukehi.internal.client;
 
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Lets other packages use internal settings of a {@code ClientContext}. A public method cannot do so, because the API
- * names no internal type. The fields are set when the class of the context is initialised, so before a caller can have
- * a context.
+ * Lets other packages use internal parts of a {@code ClientContext} and an {@code AsyncClient}, which are no API. Each
+ * field is set when its class is initialised, so before a caller can have an object of it.
  */
 public final class ContextAccess
 {
@@ -14,6 +15,10 @@ public final class ContextAccess
 
     /** Gives a context another network than Aeron's. */
     public static volatile BiConsumer<Object, ClientPort.Factory> ports;
+    /** Whether the program has given a context an idle strategy. */
+    public static volatile Predicate<Object> hasIdleStrategy;
+    /** Begins to close an {@code AsyncClient}, and does not wait. */
+    public static volatile Consumer<Object> beginClose;
 
     private ContextAccess()
     {

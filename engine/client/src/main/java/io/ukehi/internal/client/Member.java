@@ -2,6 +2,7 @@ package io.ukehi.internal.client;
 
 import io.aeron.Publication;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.connection.GrowingOutlet;
@@ -51,6 +52,8 @@ public final class Member implements AutoCloseable
     public boolean isOpen;
     /** Longest command that it accepts, in bytes. */
     public int maxCommandLength;
+    /** Whether it says that its cluster takes request keys and named senders. */
+    public Availability keysAndNames = Availability.PENDING;
 
     /** The identity of its cluster, by its latest answer; 0 if it has none, or is too old to send one. */
     public long identity;

@@ -11,6 +11,7 @@ import io.ukehi.codecs.client.ConnectEncoder;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.KeepAliveEncoder;
 import io.ukehi.codecs.client.MessageHeaderEncoder;
+import io.ukehi.codecs.client.OpenSenderEncoder;
 import io.ukehi.codecs.client.OpenSessionEncoder;
 import io.ukehi.codecs.client.QueryEncoder;
 import io.ukehi.codecs.client.SourceKind;
@@ -50,6 +51,7 @@ public final class RequestPublisher
     private final ConnectEncoder connect = new ConnectEncoder();
     private final StatusRequestEncoder statusRequest = new StatusRequestEncoder();
     private final OpenSessionEncoder openSession = new OpenSessionEncoder();
+    private final OpenSenderEncoder openSender = new OpenSenderEncoder();
     private final ConfirmEncoder confirm = new ConfirmEncoder();
     private final CloseEncoder close = new CloseEncoder();
     private final MessageSeal seal = new MessageSeal();
@@ -185,6 +187,18 @@ public final class RequestPublisher
     public void openSession(final Member to)
     {
         send(to, openSession.wrapAndApplyHeader(buffer, 0, header).limit());
+    }
+
+    /** The parameters are the fields of an OpenSender. Only for a member that takes keys and names. */
+    public void openSender(
+        final Member to, final String name, final long holderId, final long expectedHolderId, final long firstWanted)
+    {
+        openSender.wrapAndApplyHeader(buffer, 0, header)
+            .holderId(holderId)
+            .expectedHolderId(expectedHolderId)
+            .firstWanted(firstWanted)
+            .name(name + " " + transport.port.processName());
+        send(to, openSender.limit());
     }
 
     public boolean keepAlive(final Member to)

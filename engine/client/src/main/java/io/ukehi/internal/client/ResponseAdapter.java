@@ -1,7 +1,5 @@
 package io.ukehi.internal.client;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.client.AdminReplyDecoder;
 import io.ukehi.codecs.client.CloseDecoder;
 import io.ukehi.codecs.client.ConnectReplyDecoder;
@@ -12,6 +10,7 @@ import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
@@ -21,6 +20,8 @@ import java.util.Arrays;
 import java.util.function.ToIntFunction;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Decodes messages of nodes, after reassembly, and passes on those that are intact and for this client. Anyone can send
@@ -43,6 +44,7 @@ public final class ResponseAdapter
     private final QueryReplyDecoder queryReply = new QueryReplyDecoder();
     private final StreamDataDecoder streamData = new StreamDataDecoder();
     private final SessionOpenedDecoder sessionOpened = new SessionOpenedDecoder();
+    private final SenderOpenedDecoder senderOpened = new SenderOpenedDecoder();
     private final RedirectDecoder redirect = new RedirectDecoder();
     private final MembersDecoder members = new MembersDecoder();
     private final StatusReplyDecoder statusReply = new StatusReplyDecoder();
@@ -148,6 +150,13 @@ public final class ResponseAdapter
                 handler.onRedirect(redirect.wrap(buffer, blockOffset, blockLength, version), image);
             case SessionOpenedDecoder.TEMPLATE_ID ->
                 handler.onSessionOpened(sessionOpened.wrap(buffer, blockOffset, blockLength, version), image);
+            case SenderOpenedDecoder.TEMPLATE_ID ->
+            {
+                if (isText(buffer, rest, end))
+                {
+                    handler.onSenderOpened(senderOpened.wrap(buffer, blockOffset, blockLength, version), image);
+                }
+            }
             case KeepAliveDecoder.TEMPLATE_ID -> handler.onHeard(image);
             case CloseDecoder.TEMPLATE_ID -> handler.onClose(image);
             default -> handler.onStatusReply(statusReply.wrap(buffer, blockOffset, blockLength, version));
@@ -185,7 +194,8 @@ public final class ResponseAdapter
         return !envelope.isKnownVersion() || switch (envelope.templateId())
         {
             case ReplyDecoder.TEMPLATE_ID, QueryReplyDecoder.TEMPLATE_ID, StreamDataDecoder.TEMPLATE_ID -> true;
-            case AdminReplyDecoder.TEMPLATE_ID, MembersDecoder.TEMPLATE_ID -> restLength >= Integer.BYTES;
+            case AdminReplyDecoder.TEMPLATE_ID, MembersDecoder.TEMPLATE_ID, SenderOpenedDecoder.TEMPLATE_ID ->
+                restLength >= Integer.BYTES;
             default -> 0 == restLength;
         };
     }
@@ -208,6 +218,7 @@ public final class ResponseAdapter
             case StreamDataDecoder.TEMPLATE_ID -> StreamDataDecoder.BLOCK_LENGTH;
             case AdminReplyDecoder.TEMPLATE_ID -> AdminReplyDecoder.BLOCK_LENGTH;
             case MembersDecoder.TEMPLATE_ID -> MembersDecoder.BLOCK_LENGTH;
+            case SenderOpenedDecoder.TEMPLATE_ID -> SenderOpenedDecoder.BLOCK_LENGTH;
             case ConnectReplyDecoder.TEMPLATE_ID -> version < ConnectReplyDecoder.identitySinceVersion() ?
                 ConnectReplyDecoder.identityEncodingOffset() : version < ConnectReplyDecoder.groupCountSinceVersion() ?
                 ConnectReplyDecoder.groupCountEncodingOffset() :

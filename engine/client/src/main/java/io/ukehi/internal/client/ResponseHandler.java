@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.MembersDecoder;
 import io.ukehi.codecs.client.QueryReplyDecoder;
 import io.ukehi.codecs.client.RedirectDecoder;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
 import io.ukehi.codecs.client.SessionOpenedDecoder;
 import io.ukehi.codecs.client.StatusReplyDecoder;
 import io.ukehi.codecs.client.StreamDataDecoder;
@@ -67,6 +68,10 @@ public interface ResponseHandler
     }
 
     default void onSessionOpened(final SessionOpenedDecoder opened, final int image)
+    {
+    }
+
+    default void onSenderOpened(final SenderOpenedDecoder opened, final int image)
     {
     }
 

@@ -25,7 +25,7 @@ class CommandWindowTest
     {
         for (int i = 0; i < count; i++)
         {
-            window.add(SESSION, BYTES, 0, 8);
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 8);
         }
     }
 
@@ -79,11 +79,11 @@ class CommandWindowTest
     {
         final CommandWindow window = new CommandWindow(100, 256 * 1024);
         assertTrue(window.hasRoom(300_000, 100));
-        window.add(SESSION, BYTES, 0, 300_000);
+        window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 300_000);
         int count = 1;
         while (window.hasRoom(60_000, 100))
         {
-            window.add(SESSION, BYTES, 0, 60_000);
+            window.add(SESSION, CommandHead.PLAIN, BYTES, 0, 60_000);
             count++;
         }
         assertTrue(count < 6, "taken " + count);
@@ -121,7 +121,7 @@ class CommandWindowTest
                 final byte[] command = new byte[length];
                 random.nextBytes(command);
                 model.put(window.next(), command);
-                window.add(SESSION, new UnsafeBuffer(command), 0, length);
+                window.add(SESSION, CommandHead.PLAIN, new UnsafeBuffer(command), 0, length);
             }
             else if (!model.isEmpty())
             {

@@ -1,6 +1,7 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.KeyTerms;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
 
@@ -13,7 +14,8 @@ import java.util.function.ToLongFunction;
  * has that much memory. A member that returns with less gets a warning, and the others continue. The limit rises when
  * all members have more, and falls when no member has that much.
  * <p>
- * <b>The number of pending timers</b> and <b>the bytes of kept replies</b> have limits by the same rule.
+ * <b>The number of pending timers</b>, <b>the bytes of kept replies</b> and <b>the bytes of request keys</b> have
+ * limits by the same rule, which also decides the keys' retention.
  * <p>
  * <b>The state machine version</b> is the highest one that all members know. It never falls, because the
  * state may depend on it.
@@ -70,9 +72,31 @@ final class ClusterLimits
         {
             return limited;
         }
-        return limited.withHeapLimits(
+        return limited.withKeys(keys(current)).withHeapLimits(
             (int)limit(current, current.timerLimit(), config.timerCapacity, peer -> peer.timerCapacity),
             limit(current, current.replyLimit(), config.replyCapacity, peer -> peer.replyCapacity));
+    }
+
+    private KeyTerms keys(final Configuration current)
+    {
+        final KeyTerms inForce = current.keys();
+        return hasMemberWithoutKeys() ? inForce : new KeyTerms(
+            limit(current, inForce.limit(), config.keys.limit(), peer -> peer.keyCapacity),
+            limit(current, inForce.retentionNs(), config.keys.retentionNs(), peer -> peer.keyRetentionNs));
+    }
+
+    /** Whether a member is known to be of a version without request keys and named senders. */
+    boolean hasMemberWithoutKeys()
+    {
+        for (int i = 0; i < membership.peerCount(); i++)
+        {
+            final Peer peer = peers.of(membership.peer(i));
+            if (peer.isIntroduced && (0 == peer.keyCapacity || 0 == peer.keyRetentionNs))
+            {
+                return true;
+            }
+        }
+        return !config.keys.areSet();
     }
 
     /** A silent member may be of an older version, also in a new cluster. */

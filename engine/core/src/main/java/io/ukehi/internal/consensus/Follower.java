@@ -9,6 +9,7 @@ import io.ukehi.internal.raft.ForkedLogException;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.raft.Terms;
 
 /**
  * Handles the leader's messages at a follower (Raft section 5.3), and acknowledges them.
@@ -233,7 +234,7 @@ final class Follower
     private boolean isOfRecovery(final long index)
     {
         return index == state.log.lastIndex() && index > Math.max(state.commitIndex(), verifiedIndex) &&
-            state.log.termAt(index) - state.log.termAt(index - 1) == RaftConfig.SKIPPED_TERMS;
+            state.log.termAt(index) - state.log.termAt(index - 1) == Terms.SKIPPED;
     }
 
     private boolean isDamaged(final long index)

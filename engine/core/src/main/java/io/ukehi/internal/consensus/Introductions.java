@@ -125,6 +125,8 @@ final class Introductions
         peer.stateCapacity = introduction.stateCapacity;
         peer.timerCapacity = introduction.timerCapacity;
         peer.replyCapacity = introduction.replyCapacity;
+        peer.keyCapacity = introduction.keyCapacity;
+        peer.keyRetentionNs = introduction.keyRetentionNs;
         peer.rulesVersion = introduction.rulesVersion;
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
@@ -208,6 +210,8 @@ final class Introductions
         own.stateCapacity = state.config.stateCapacity;
         own.timerCapacity = state.config.timerCapacity;
         own.replyCapacity = state.config.replyCapacity;
+        own.keyCapacity = state.config.keys.limit();
+        own.keyRetentionNs = state.config.keys.retentionNs();
         own.maxCommandLength = state.config.maxCommandLength;
         own.rulesVersion = state.config.rulesVersion;
         own.isDiskFull = state.log.isFull();

@@ -46,9 +46,11 @@ final class Peer
     long membersIndex;
     long membersDigest;
     long stateCapacity = Configuration.NO_STATE_LIMIT;
-    /** Both are 0 if its version knows no such limits, and cannot read a configuration that has them. */
+    /** These four are 0 if its version knows no such limits, and cannot read a configuration that has them. */
     int timerCapacity;
     long replyCapacity;
+    long keyCapacity;
+    long keyRetentionNs;
     int maxCommandLength;
     int rulesVersion;
     /** The peer's priority as a leader; less than any priority until it is known. */

@@ -543,6 +543,12 @@ public final class Raft implements PeerHandler
         return count;
     }
 
+    /** Whether a member is known to be of a version without request keys and named senders. */
+    public boolean hasMemberWithoutKeys()
+    {
+        return state.clusterLimits.hasMemberWithoutKeys();
+    }
+
     /** Longest command that all members accept, as far as known, in bytes; see {@link RaftConfig}. */
     public int maxCommandLength()
     {

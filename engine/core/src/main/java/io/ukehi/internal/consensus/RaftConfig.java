@@ -3,6 +3,7 @@ package io.ukehi.internal.consensus;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.KeyTerms;
 
 /**
  * Settings of the consensus algorithm. Times are in nanoseconds. {@code NodeContext} describes and checks an operator's
@@ -10,9 +11,6 @@ import io.ukehi.internal.raft.Configuration;
  */
 public final class RaftConfig
 {
-    /** Terms that a restore and a recovery of the quorum leave out. No election leaves out exactly so many. */
-    public static final long SKIPPED_TERMS = 1 << 20;
-
     /** Highest term that fits into a fencing token. */
     static final long MAX_TERM = FencingToken.MAX_PART;
     /** Most chunks of a snapshot that are sent without an answer. */
@@ -52,6 +50,8 @@ public final class RaftConfig
     public int timerCapacity = Configuration.NO_TIMER_LIMIT;
     /** Bytes of the sessions' kept replies for which this member has memory, 1 or more. */
     public long replyCapacity = Configuration.NO_REPLY_LIMIT;
+    /** The request keys for which this member has memory, and how long it wants them to be kept. */
+    public KeyTerms keys = KeyTerms.NONE;
     /** Highest state machine version that this member supports. */
     public int rulesVersion;
     /** Longest command that this member accepts, in bytes; 0 if unknown. */

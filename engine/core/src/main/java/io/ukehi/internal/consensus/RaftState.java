@@ -374,6 +374,10 @@ final class RaftState
         {
             cluster.onLittleReplyMemory(config.replyCapacity, limits.replyLimit());
         }
+        if (isNewExcess(before.keys().limit(), limits.keys().limit(), 0, config.keys.limit()))
+        {
+            cluster.onLittleKeyMemory(config.keys.limit(), limits.keys().limit());
+        }
     }
 
     private static boolean isNewExcess(final long before, final long limit, final long noLimit, final long capacity)

@@ -135,4 +135,14 @@ public interface ClusterListener
     default void onLittleReplyMemory(final long capacity, final long replyLimit)
     {
     }
+
+    /**
+     * The members keep more request keys than this member has planned for.
+     *
+     * @param capacity bytes of keys that this member has planned for.
+     * @param keyLimit bytes of keys that the members have agreed to keep at most.
+     */
+    default void onLittleKeyMemory(final long capacity, final long keyLimit)
+    {
+    }
 }

@@ -18,7 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * data directory was created. A member that returns with another log has lost what it had acknowledged, and must not
  * vote as before. A log id of 0 is unknown; the leader adds it later. The first leader chooses a random <b>identity</b>
  * for the cluster, which never changes. The <b>state limit</b> is the greatest state that the members have agreed to
- * hold. The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state.
+ * hold. The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state,
+ * and the <b>key limit</b> and <b>key retention</b> for the table of request keys.
  */
 public final class Configuration
 {
@@ -55,9 +56,10 @@ public final class Configuration
     private final Cluster cluster;
 
     /** What all members have in common. */
-    record Cluster(long identity, long stateLimit, int rulesVersion, int timerLimit, long replyLimit)
+    record Cluster(
+        long identity, long stateLimit, int rulesVersion, int timerLimit, long replyLimit, KeyTerms keys)
     {
-        static final Cluster NONE = new Cluster(0, NO_STATE_LIMIT, 0, NO_TIMER_LIMIT, NO_REPLY_LIMIT);
+        static final Cluster NONE = new Cluster(0, NO_STATE_LIMIT, 0, NO_TIMER_LIMIT, NO_REPLY_LIMIT, KeyTerms.NONE);
     }
 
     /** What is known of a member beside its part. */
@@ -395,6 +397,12 @@ public final class Configuration
         return cluster.replyLimit;
     }
 
+    /** How many bytes of request keys the members keep, and for how long. */
+    public KeyTerms keys()
+    {
+        return cluster.keys;
+    }
+
     /** The state machine version that is in force. */
     public int rulesVersion()
     {
@@ -404,35 +412,46 @@ public final class Configuration
     /** The same members, of a cluster that has an identity. */
     public Configuration withIdentity(final long newIdentity)
     {
-        return withCluster(new Cluster(newIdentity, stateLimit(), rulesVersion(), timerLimit(), replyLimit()));
+        return withCluster(
+            new Cluster(newIdentity, stateLimit(), rulesVersion(), timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with another limit; only of a cluster that has an identity. */
     public Configuration withStateLimit(final long newStateLimit)
     {
-        return withCluster(new Cluster(identity(), newStateLimit, rulesVersion(), timerLimit(), replyLimit()));
+        return withCluster(
+            new Cluster(identity(), newStateLimit, rulesVersion(), timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with another state machine version. */
     public Configuration withRulesVersion(final int newRulesVersion)
     {
-        return withCluster(new Cluster(identity(), stateLimit(), newRulesVersion, timerLimit(), replyLimit()));
+        return withCluster(
+            new Cluster(identity(), stateLimit(), newRulesVersion, timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with other limits of timers and kept replies. Older versions cannot read any limit. */
     public Configuration withHeapLimits(final int newTimerLimit, final long newReplyLimit)
     {
-        return withCluster(new Cluster(identity(), stateLimit(), rulesVersion(), newTimerLimit, newReplyLimit));
+        return withCluster(
+            new Cluster(identity(), stateLimit(), rulesVersion(), newTimerLimit, newReplyLimit, keys()));
+    }
+
+    /** The same members, with other terms for request keys. Older versions cannot read any. */
+    public Configuration withKeys(final KeyTerms newKeys)
+    {
+        return withCluster(new Cluster(identity(), stateLimit(), rulesVersion(), timerLimit(), replyLimit(), newKeys));
     }
 
     /**
-     * The same members, with the state machine version and the limits of timers and replies under which another cluster
-     * has left its state. The new cluster applies commands before its leader has heard all members, and needs limits
-     * meanwhile.
+     * The same members, with the state machine version and the limits of timers, replies and keys under which another
+     * cluster has left its state. The new cluster applies commands before its leader has heard all members, and needs
+     * limits meanwhile.
      */
     public Configuration succeeding(final Configuration earlier)
     {
-        return withRulesVersion(earlier.rulesVersion()).withHeapLimits(earlier.timerLimit(), earlier.replyLimit());
+        return withRulesVersion(earlier.rulesVersion()).withHeapLimits(earlier.timerLimit(), earlier.replyLimit())
+            .withKeys(earlier.keys());
     }
 
     /** The same members, with the identity, limits and state machine version of another configuration. */

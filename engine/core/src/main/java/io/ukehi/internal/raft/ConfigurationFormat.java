@@ -17,18 +17,18 @@ import org.agrona.MutableDirectBuffer;
  *  | version | old    | voters | learners | rules | identity | state limit | timer limit | reply limit |
  *  | = 5     | voters |        |          | int32 | int64    | int64       | int32       | int64       |
  *  +---------+--------+--------+----------+-------+----------+-------------+-------------+-------------+- -
- *   36
- *  +--------------------+----------------------------------------------------------+
- *  | ids, int32 each:   | for each member, by rising id:                           |
- *  | old, new, learners | int64 log id, uint8 flags, uint16 length, ASCII endpoint |
- *  +--------------------+----------------------------------------------------------+
+ *   36          44              52
+ *  +-----------+---------------+--------------------+----------------------------------------------------------+
+ *  | key limit | key retention | ids, int32 each:   | for each member, by rising id:                           |
+ *  | int64     | int64         | old, new, learners | int64 log id, uint8 flags, uint16 length, ASCII endpoint |
+ *  +-----------+---------------+--------------------+----------------------------------------------------------+
  * </pre>
  * The field "rules" is the state machine version. Numbers are little-endian; the ids of each set rise. A set of old
  * voters that is not empty makes the configuration joint. Flag 1: a learner that votes again when it is back.
  * <p>
  * A configuration is written in the oldest version that can hold it, so that older members read it. Version 4 has no
- * limits of timers and replies. Version 3 is version 4 with state machine version 0. Version 2 has neither identity nor
- * state limit. Version 1, which is only read, has no log ids and no flags either.
+ * limits of timers, replies and keys. Version 3 is version 4 with state machine version 0. Version 2 has neither
+ * identity nor state limit. Version 1, which is only read, has no log ids and no flags either.
  */
 final class ConfigurationFormat
 {
@@ -42,7 +42,9 @@ final class ConfigurationFormat
     private static final int STATE_LIMIT_OFFSET = IDENTITY_OFFSET + Long.BYTES;
     private static final int TIMER_LIMIT_OFFSET = STATE_LIMIT_OFFSET + Long.BYTES;
     private static final int REPLY_LIMIT_OFFSET = TIMER_LIMIT_OFFSET + Integer.BYTES;
-    private static final int IDS_OFFSET = REPLY_LIMIT_OFFSET + Long.BYTES;
+    private static final int KEY_LIMIT_OFFSET = REPLY_LIMIT_OFFSET + Long.BYTES;
+    private static final int KEY_RETENTION_OFFSET = KEY_LIMIT_OFFSET + Long.BYTES;
+    private static final int IDS_OFFSET = KEY_RETENTION_OFFSET + Long.BYTES;
     private static final int IDS_OFFSET_WITHOUT_HEAP_LIMITS = TIMER_LIMIT_OFFSET;
     private static final int IDS_OFFSET_WITHOUT_IDENTITY = IDENTITY_OFFSET;
     private static final int FLAGS_OFFSET = Long.BYTES;
@@ -93,6 +95,8 @@ final class ConfigurationFormat
         {
             buffer.putInt(offset + TIMER_LIMIT_OFFSET, members.timerLimit(), LITTLE_ENDIAN);
             buffer.putLong(offset + REPLY_LIMIT_OFFSET, members.replyLimit(), LITTLE_ENDIAN);
+            buffer.putLong(offset + KEY_LIMIT_OFFSET, members.keys().limit(), LITTLE_ENDIAN);
+            buffer.putLong(offset + KEY_RETENTION_OFFSET, members.keys().retentionNs(), LITTLE_ENDIAN);
         }
         int position = offset + idsOffset(version);
         for (int i = 0; i < sets.length; i++)
@@ -118,7 +122,7 @@ final class ConfigurationFormat
     private static int version(final Configuration members)
     {
         if (Configuration.NO_TIMER_LIMIT != members.timerLimit() ||
-            Configuration.NO_REPLY_LIMIT != members.replyLimit())
+            Configuration.NO_REPLY_LIMIT != members.replyLimit() || members.keys().areSet())
         {
             return VERSION;
         }
@@ -184,14 +188,18 @@ final class ConfigurationFormat
             buffer.getInt(offset + TIMER_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_TIMER_LIMIT;
         final long replyLimit = VERSION == version ?
             buffer.getLong(offset + REPLY_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_REPLY_LIMIT;
+        final KeyTerms keys = VERSION != version ? KeyTerms.NONE : new KeyTerms(
+            buffer.getLong(offset + KEY_LIMIT_OFFSET, LITTLE_ENDIAN),
+            buffer.getLong(offset + KEY_RETENTION_OFFSET, LITTLE_ENDIAN));
         final boolean isOfVersion = switch (version)
         {
             case VERSION_WITHOUT_RULES -> 0 == rules;
             case VERSION_WITHOUT_HEAP_LIMITS -> 0 != rules;
-            default -> Configuration.NO_TIMER_LIMIT != timerLimit || Configuration.NO_REPLY_LIMIT != replyLimit;
+            default -> keys.areSet() || KeyTerms.NONE.equals(keys) &&
+                (Configuration.NO_TIMER_LIMIT != timerLimit || Configuration.NO_REPLY_LIMIT != replyLimit);
         };
         return isOfVersion && rules >= 0 && stateLimit >= 0 && timerLimit > 0 && replyLimit > 0 ?
-            new Cluster(identity, stateLimit, rules, timerLimit, replyLimit) : null;
+            new Cluster(identity, stateLimit, rules, timerLimit, replyLimit, keys) : null;
     }
 
     private static Map<Integer, Details> decodeDetails(

@@ -39,6 +39,21 @@ public final class EntryType
      */
     public static final int NAMED_SESSION_OPEN = 10;
 
+    /** As {@link #SESSION_COMMAND}, with a request key: the command is applied only if the key is new. */
+    public static final int KEYED_COMMAND = 11;
+
+    /** A session asks for the final outcome of a request key, and bars the key if it is new. */
+    public static final int SETTLE = 12;
+
+    /** As {@link #SESSION_COMMAND}, with the number that a named sender has given it. */
+    public static final int NUMBERED_COMMAND = 13;
+
+    /** A session removes a sender's name. */
+    public static final int REMOVE_SENDER = 14;
+
+    /** As {@link #NAMED_SESSION_OPEN}, for a session that takes a sender's name. */
+    public static final int SENDER_OPEN = 15;
+
     private EntryType()
     {
     }

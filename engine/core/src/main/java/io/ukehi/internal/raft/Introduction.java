@@ -50,6 +50,9 @@ public final class Introduction
     public int timerCapacity;
     /** Bytes of kept replies for which the sender has memory; 0 if it is of a version that does not say. */
     public long replyCapacity;
+    /** The sender's terms for request keys; both 0 if it is of a version that does not say. */
+    public long keyCapacity;
+    public long keyRetentionNs;
     /** Longest command that the sender accepts, in bytes; 0 if it does not say. */
     public int maxCommandLength;
     /** Highest state machine version that the sender supports. */

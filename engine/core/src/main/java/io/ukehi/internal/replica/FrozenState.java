@@ -7,8 +7,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The replicated state at one index, written as the records of a snapshot over many cycles: the sessions, the timers,
- * the state machine, then the messages to clients. Without timers or messages there is no record of them. {@link
- * StateLoad} reads the records. Duty-cycle thread.
+ * the state machine, the messages to clients, then the request keys. Without timers, messages or keys there is no
+ * record of them. {@link StateLoad} reads the records. Duty-cycle thread.
  */
 final class FrozenState
 {
@@ -26,6 +26,8 @@ final class FrozenState
     private final SnapshotTask timers;
     /** Null if there are none. */
     private final SnapshotTask pushes;
+    /** Null if there are none. */
+    private final SnapshotTask keys;
     private int sessionsWritten;
     private boolean isTaskOpen = true;
     private boolean hasFailed;
@@ -54,6 +56,7 @@ final class FrozenState
         this.sessionsLength = applier.sessions().writeTo(sessions, 0);
         this.timers = applier.timers().freeze();
         this.pushes = applier.pushes().freeze();
+        this.keys = applier.keys().freeze();
         writer.kind(kind);
         applier.frozen(true);
     }
@@ -84,7 +87,9 @@ final class FrozenState
         {
             case RecordWriter.SESSIONS -> null == timers ? RecordWriter.STATE : RecordWriter.TIMERS;
             case RecordWriter.TIMERS -> RecordWriter.STATE;
-            case RecordWriter.STATE -> null == pushes ? RecordWriter.END : RecordWriter.PUSHES;
+            case RecordWriter.STATE ->
+                null != pushes ? RecordWriter.PUSHES : null != keys ? RecordWriter.KEYS : RecordWriter.END;
+            case RecordWriter.PUSHES -> null == keys ? RecordWriter.END : RecordWriter.KEYS;
             default -> RecordWriter.END;
         };
     }
@@ -98,6 +103,7 @@ final class FrozenState
             case RecordWriter.STATE -> writeState();
             case RecordWriter.TIMERS -> timers.doWork(writer);
             case RecordWriter.PUSHES -> pushes.doWork(writer);
+            case RecordWriter.KEYS -> keys.doWork(writer);
             default -> writer.write(NOTHING, 0, 0);
         };
     }
@@ -165,6 +171,10 @@ final class FrozenState
         if (null != pushes)
         {
             pushes.close();
+        }
+        if (null != keys)
+        {
+            keys.close();
         }
     }
 }

@@ -3,11 +3,11 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.client.LogRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
-import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.UnappliedCommands;
 import java.nio.ByteOrder;
@@ -159,7 +159,7 @@ public final class LogSource implements StreamSource
                 continue;
             }
             final int recordLength = BitUtil.align(
-                LogRecordEncoder.BLOCK_LENGTH + run.payloadLength() - headLength(run.type()), Long.BYTES);
+                LogRecordEncoder.BLOCK_LENGTH + run.payloadLength() - headLength(run), Long.BYTES);
             if (length > 0 && length + recordLength > subscription.room())
             {
                 if (!subscription.sendOrKeep(run.index(), records, 0, length))
@@ -186,23 +186,24 @@ public final class LogSource implements StreamSource
 
     private static boolean isCommand(final int type)
     {
-        return EntryType.SESSION_COMMAND == type || EntryType.COMMAND == type || EntryType.BARE_COMMAND == type;
+        return CommandLayout.hasCommand(type) || EntryType.COMMAND == type || EntryType.BARE_COMMAND == type;
     }
 
     /** Bytes of a payload before the user's. */
-    private static int headLength(final int type)
+    private static int headLength(final EntryCursor entry)
     {
-        return switch (type)
+        return switch (entry.type())
         {
-            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
+            case EntryType.BARE_COMMAND -> 0;
             case EntryType.COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
-            default -> 0;
+            default ->
+                CommandLayout.headLength(entry.type(), entry.buffer(), entry.payloadOffset(), entry.payloadLength());
         };
     }
 
     private void put(final EntryCursor entry, final int at, final int recordLength)
     {
-        final int headLength = headLength(entry.type());
+        final int headLength = headLength(entry);
         final int length = entry.payloadLength() - headLength;
         final int payload = entry.payloadOffset();
         records.checkLimit(at + recordLength);

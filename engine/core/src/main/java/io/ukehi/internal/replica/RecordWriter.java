@@ -37,6 +37,8 @@ final class RecordWriter implements SnapshotWriter
 
     /** Messages to clients. */
     static final int PUSHES = 5;
+    /** Request keys. */
+    static final int KEYS = 6;
 
     private final SnapshotOutput output;
     private final UnsafeBuffer header = new UnsafeBuffer(new byte[HEADER_LENGTH]);

@@ -1,7 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
@@ -23,9 +21,12 @@ import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.AppliedListener;
+import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.internal.statemachine.Pushes;
+import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.UnappliedCommands;
@@ -33,6 +34,8 @@ import io.ukehi.internal.timing.Stage;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * One member of a group without threads, clocks and network: the consensus algorithm, the log, and the state machine. A
@@ -95,6 +98,7 @@ public final class Replica
         this.applyLimit = limits.applyLimit();
         this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
         this.applier = new CommandApplier(log, stateMachine, new AppliedEvents(), limits.maxReplyLength());
+        this.applier.keys().seed(config.randomSeed);
         this.replayTo = config.initialCommitIndex;
         this.memberId = config.nodeId;
         config.stateCapacity = stateMachine.stateCapacity();
@@ -460,7 +464,7 @@ public final class Replica
         return applier.stateDigest();
     }
 
-    /** Digest of sessions, messages and timers, also if the state machine has none. */
+    /** Digest of sessions, messages, timers and keys, also if the state machine has none. */
     public long engineDigest()
     {
         return applier.engineDigest();
@@ -495,6 +499,18 @@ public final class Replica
     public Pushes pushes()
     {
         return applier.pushes();
+    }
+
+    /** The request keys at {@link #appliedIndex()}. */
+    public Keys keys()
+    {
+        return applier.keys();
+    }
+
+    /** Cluster time of the entry at {@link #appliedIndex()}. */
+    public long appliedClusterTimeNs()
+    {
+        return applier.appliedClusterTimeNs();
     }
 
     /** Number of pending timers at {@link #appliedIndex()}. */
@@ -564,6 +580,25 @@ public final class Replica
             if (!isRecovering)
             {
                 listener.onSessionOpened(clientId, session);
+            }
+        }
+
+        @Override
+        public void onClaimed(final long clientId, final ClaimResult result, final SenderState sender)
+        {
+            gate.onOpenApplied(applier.appliedTerm());
+            if (!isRecovering)
+            {
+                listener.onClaimed(clientId, result, sender);
+            }
+        }
+
+        @Override
+        public void onOvertaken(final SessionState session)
+        {
+            if (!isRecovering)
+            {
+                listener.onOvertaken(session);
             }
         }
 

@@ -244,10 +244,11 @@ final class ReplicaSnapshots
         return !isOffered || raft.isTransferring() || !schedule.isRequested && skipped.count < 2 * SPARED;
     }
 
-    /** Commands do not wait for the messages to clients, which are written last. */
+    /** Commands do not wait for the messages to clients and the request keys, which are written last. */
     private boolean isShort()
     {
-        return (taskLength > 0 ? taskLength : lastLength() - applier.pushes().keptBytes()) <= SHORT_LENGTH;
+        final long laterLength = applier.pushes().keptBytes() + applier.keys().encodedLength();
+        return (taskLength > 0 ? taskLength : lastLength() - laterLength) <= SHORT_LENGTH;
     }
 
     /** Finds out whether the state machine has snapshots at all, before the leader hands over leadership for one. */
@@ -305,7 +306,8 @@ final class ReplicaSnapshots
     private long expectedLength(final SnapshotTask task)
     {
         final long expected = task.expectedLength();
-        return expected > 0 ? expected + applier.timers().encodedLength() : lastLength();
+        return expected > 0 ?
+            expected + applier.timers().encodedLength() + applier.keys().encodedLength() : lastLength();
     }
 
     private long lastLength()

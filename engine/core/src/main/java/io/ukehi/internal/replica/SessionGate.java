@@ -1,7 +1,5 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.entry.SessionCloseEntryEncoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryEncoder;
@@ -12,8 +10,11 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.ReplyMemory;
+import io.ukehi.internal.statemachine.SenderClaim;
 import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.internal.statemachine.SessionOwner;
 import io.ukehi.internal.statemachine.SessionProposals;
@@ -24,6 +25,8 @@ import io.ukehi.statemachine.ClientIdentity;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Turns clients' requests about their sessions into log entries, at the leader: in order, within limits, and only if
@@ -46,7 +49,9 @@ public final class SessionGate
     private static final int BLOCK_LENGTH = SessionCommandEntryDecoder.BLOCK_LENGTH;
 
     /** Longest payload of an entry for sessions other than a command, in bytes. */
-    public static final int MAX_PAYLOAD_LENGTH = KEEP_ALIVES_IN_ENTRY * SessionKeepAliveEntryEncoder.BLOCK_LENGTH;
+    public static final int MAX_PAYLOAD_LENGTH = Math.max(
+        KEEP_ALIVES_IN_ENTRY * SessionKeepAliveEntryEncoder.BLOCK_LENGTH,
+        SessionOpenEntryEncoder.BLOCK_LENGTH + SenderClaim.MAX_LENGTH + SessionOwner.MAX_LENGTH);
 
     private final Raft raft;
     private final CommandApplier applier;
@@ -114,6 +119,17 @@ public final class SessionGate
     /** As {@link #open(long)}, for a client with a certificate, or null. */
     public long open(final long clientId, final ClientIdentity identity)
     {
+        return open(clientId, identity, null);
+    }
+
+    /**
+     * As {@link #open(long, ClientIdentity)}, for a session that takes a sender's name unless the claim is null. The
+     * listener is then told by {@link SessionListener#onClaimed}, also if the name is refused.
+     *
+     * @return also {@link Refusal#MALFORMED}, if the claim is invalid or the members have not agreed on names.
+     */
+    public long open(final long clientId, final ClientIdentity identity, final SenderClaim claim)
+    {
         final long refusal = refusal();
         if (refusal < 0)
         {
@@ -123,18 +139,48 @@ public final class SessionGate
             }
             return refusal;
         }
+        if (null != claim && !(claim.isValid() && takesKeysAndNames()))
+        {
+            return Refusal.MALFORMED.code;
+        }
+        final ClaimResult result = null == claim ? ClaimResult.OK : sessions.check(clientId, claim, identity);
+        if (ClaimResult.OK != result)
+        {
+            listener.onClaimed(clientId, result, sessions.senders().get(claim.name()));
+            return DONE;
+        }
+
         final SessionState existing = sessions.ofClient(clientId);
         if (null != existing && (existing.isClosed() || sessions.silenceNs(existing) <= existing.timeoutNs() / 2))
         {
-            listener.onSessionOpened(clientId, existing);
-            return DONE;
+            return confirmOpen(existing, claim);
         }
         if (null != existing && isHoarding(existing))
         {
             return Refusal.SESSION_LIMIT.code;
         }
-
         // A session that has long been silent could expire with the client's next command. An entry renews or ends it.
+        final long index = proposeOpen(clientId, identity, claim, null == existing);
+        // The client can still read, and no session expires while the log takes no entries.
+        return null != existing && Refusal.STORAGE_FULL.is(index) ? confirmOpen(existing, claim) : index;
+    }
+
+    private long confirmOpen(final SessionState session, final SenderClaim claim)
+    {
+        if (null == claim)
+        {
+            listener.onSessionOpened(session.clientId(), session);
+        }
+        else
+        {
+            listener.onClaimed(session.clientId(), ClaimResult.OK, session.sender());
+        }
+        return DONE;
+    }
+
+    private long proposeOpen(
+        final long clientId, final ClientIdentity identity, final SenderClaim claim, final boolean isNew)
+    {
         if (opensTerm != raft.term())
         {
             opensTerm = raft.term();
@@ -142,14 +188,16 @@ public final class SessionGate
         }
         final boolean isOperator = null != identity && identity.role().includes(ClientIdentity.Role.ADMIN);
         final int sessionLimit = limits.sessionLimit() + (isOperator ? SessionLimits.OPERATOR_SESSIONS : 0);
-        // New clients are refused before those with a session have to wait.
-        if (null == existing &&
-            (sessions.count() + opensInFlight >= sessionLimit || !isOperator && sessions.memory().isCrowded()))
+        // New clients are refused before those with a session have to wait. But only its successor can confirm the
+        // replies of a sender.
+        final boolean isUrgent = isOperator || null != claim && null != sessions.senders().get(claim.name());
+        if (isNew && (sessions.count() + opensInFlight >= sessionLimit || !isUrgent && sessions.memory().isCrowded()))
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
             onRefused();
             return Refusal.SESSION_LIMIT.code;
         }
+
         openEntry.wrap(entry, 0)
             .clientId(clientId)
             .timeoutNs(limits.timeoutNs())
@@ -157,17 +205,20 @@ public final class SessionGate
             .replyLimit(limits.replyLimit())
             .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensInFlight))
             .pushRetention(limits.pushRetention());
-        final int length = SessionOwner.write(identity, entry, SessionOpenEntryEncoder.BLOCK_LENGTH);
-        final long index = raft.propose(
-            null == identity ? EntryType.SESSION_OPEN : EntryType.NAMED_SESSION_OPEN, entry, 0, length);
+        final int blockLength = SessionOpenEntryEncoder.BLOCK_LENGTH;
+        final int length =
+            SessionOwner.write(identity, entry, null == claim ? blockLength : claim.write(entry, blockLength));
+        final int type = null != claim ? EntryType.SENDER_OPEN :
+            null == identity ? EntryType.SESSION_OPEN : EntryType.NAMED_SESSION_OPEN;
+        final long index = raft.propose(type, entry, 0, length);
         opensInFlight += index > 0 ? 1 : 0;
-        if (null != existing && Refusal.STORAGE_FULL.is(index))
-        {
-            // The client can still read, and no session expires while the log takes no entries.
-            listener.onSessionOpened(clientId, existing);
-            return DONE;
-        }
         return index;
+    }
+
+    /** Whether all members can apply the entries of request keys and named senders. Once true, it stays so. */
+    public boolean takesKeysAndNames()
+    {
+        return applier.keys().terms().areSet();
     }
 
     /** The entry of a requested session is applied. */
@@ -205,6 +256,13 @@ public final class SessionGate
      */
     public long propose(final long clientId, final DirectBuffer payload, final int offset, final int length)
     {
+        return propose(clientId, EntryType.SESSION_COMMAND, payload, offset, length);
+    }
+
+    /** As {@link #propose(long, DirectBuffer, int, int)}, for any type of entry in the {@link CommandLayout}. */
+    public long propose(
+        final long clientId, final int type, final DirectBuffer payload, final int offset, final int length)
+    {
         Invariant.check(length >= BLOCK_LENGTH, "a command names its session", length);
         final long refusal = refusal();
         if (refusal < 0)
@@ -217,7 +275,9 @@ public final class SessionGate
             offset + SessionCommandEntryDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
         final long firstUnanswered = payload.getLong(
             offset + SessionCommandEntryDecoder.firstUnansweredEncodingOffset(), LITTLE_ENDIAN);
-        if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence)
+        if (sessionId < 1 || firstUnanswered < 1 || firstUnanswered > sequence || EntryType.SESSION_COMMAND != type &&
+            (!takesKeysAndNames() ||
+                CommandLayout.MALFORMED == CommandLayout.headLength(type, payload, offset, length)))
         {
             return Refusal.MALFORMED.code;
         }
@@ -230,12 +290,16 @@ public final class SessionGate
         {
             return Refusal.FORGED.code;
         }
+        if (session.isOvertaken())
+        {
+            return Refusal.NO_SESSION.code;
+        }
         final long verdict = admit(session, sequence, firstUnanswered, length);
         if (verdict <= DONE)
         {
             return verdict;
         }
-        final long index = raft.propose(EntryType.SESSION_COMMAND, payload, offset, length);
+        final long index = raft.propose(type, payload, offset, length);
         if (index > 0)
         {
             session.proposals(raft.term()).onProposed(sequence, length - BLOCK_LENGTH);
@@ -414,7 +478,8 @@ public final class SessionGate
     }
 
     /**
-     * Keeps the sessions of connected clients alive, and lets time pass for the others. Called in every cycle.
+     * Keeps the sessions of connected clients alive, and lets time pass for the others and for expired request keys.
+     * Called in every cycle.
      *
      * @return number of proposed entries.
      */
@@ -435,7 +500,12 @@ public final class SessionGate
             final SessionState session = sessions.at(i);
             // The entry counts as a keep-alive.
             proposed += clients.isPresent(session.clientId()) ? release(session) : 0;
-            if (session.isClosed())
+            if (session.isOvertaken())
+            {
+                // The notice may have been lost. Only the session's end frees its locks.
+                listener.onOvertaken(session);
+            }
+            else if (session.isClosed())
             {
                 // The client may have missed it, as when the leader changed.
                 listener.onShutOut(session);
@@ -456,7 +526,7 @@ public final class SessionGate
                 }
             }
         }
-        if (count > 0 || isAnyAway && 0 == proposed)
+        if (count > 0 || isAnyAway && 0 == proposed || applier.keys().hasExpired(raft.clusterTimeNs()))
         {
             proposed += proposeKeepAlive(count);
         }
@@ -474,6 +544,12 @@ public final class SessionGate
     public long repeatCount()
     {
         return repeatCount;
+    }
+
+    /** Whether this node leads, and has applied all that earlier leaders have committed. */
+    public boolean isDeciding()
+    {
+        return 0 == refusal();
     }
 
     /** The reason why this node cannot decide about sessions now; 0 if it can. */

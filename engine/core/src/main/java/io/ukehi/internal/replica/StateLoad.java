@@ -21,6 +21,7 @@ final class StateLoad
     private final Configuration agreed;
     private final SnapshotLoader loader;
     private final SnapshotLoader pushes;
+    private final SnapshotLoader keys;
     private final RecordReader reader;
     /** The table of sessions in pieces, because a growing buffer would need a multiple of its memory. */
     private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
@@ -35,6 +36,7 @@ final class StateLoad
         applier.appliedLimits().applyRulesVersion(agreed, input.manifest().index());
         this.loader = applier.load();
         this.pushes = applier.pushes().load();
+        this.keys = applier.loadKeys();
         this.reader = new RecordReader(input, this::onRecord);
     }
 
@@ -81,6 +83,10 @@ final class StateLoad
         else if (RecordWriter.PUSHES == kind)
         {
             pushes.onRecord(buffer, offset, length);
+        }
+        else if (RecordWriter.KEYS == kind)
+        {
+            keys.onRecord(buffer, offset, length);
         }
         else
         {

@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.UnknownRulesException;
 
 /** Tells the state machine and its timers what the members have agreed on, from the same entry on everywhere. */
@@ -9,13 +10,15 @@ public final class AppliedLimits
     private final AppliedState state;
     private final Timers timers;
     private final ReplyMemory replies;
+    private final Keys keys;
     private final int knownRulesVersion;
     private long stateLimit = Configuration.NO_STATE_LIMIT;
 
-    AppliedLimits(final AppliedState state, final Timers timers, final ReplyMemory replies)
+    AppliedLimits(final AppliedState state, final Timers timers, final ReplyMemory replies, final Keys keys)
     {
         this.state = state;
         this.replies = replies;
+        this.keys = keys;
         this.timers = timers;
         this.knownRulesVersion = state.stateMachine.rulesVersion();
         if (knownRulesVersion < 0)
@@ -32,9 +35,13 @@ public final class AppliedLimits
     }
 
     /** Applies what an entry of the log says. The rest of a configuration took effect when it was appended. */
-    void apply(final Configuration agreed, final long index)
+    void apply(final Configuration agreed, final EntryCursor entry)
     {
-        applyRulesVersion(agreed, index);
+        if (agreed.keys().areSet() && !keys.terms().areSet())
+        {
+            keys.onFirstTerms(entry.term(), entry.clusterTimeNs());
+        }
+        applyRulesVersion(agreed, entry.index());
         applyLimits(agreed);
     }
 
@@ -59,11 +66,12 @@ public final class AppliedLimits
         }
     }
 
-    /** Limits timers and kept replies, and tells the state machine its limit in bytes if that has changed. */
+    /** Limits timers, kept replies and keys, and tells the state machine its limit in bytes if that has changed. */
     public void applyLimits(final Configuration agreed)
     {
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
+        keys.agree(agreed.keys());
         final long maxBytes = agreed.stateLimit();
         if (maxBytes != stateLimit)
         {

@@ -69,6 +69,18 @@ final class AppliedState
         services.close();
     }
 
+    /**
+     * Applies the next command of a session, which keeps the reply.
+     *
+     * @param number that a named sender has given the command; 0 for none.
+     */
+    void applyCommand(final SessionState session, final long number, final int offset, final int length)
+    {
+        applyCommand(session.id(), session.lastSequence() + 1, session, offset, length);
+        final int at = session.keep(Verdict.APPLIED, entry.index(), entry.token(), number, reply.length());
+        session.replies.buffer().putBytes(at, reply.content, 0, reply.length());
+    }
+
     /** Fires a timer, which is no longer pending. */
     void applyTimer(final long timerId)
     {

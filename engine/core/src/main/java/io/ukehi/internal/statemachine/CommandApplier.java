@@ -2,7 +2,6 @@ package io.ukehi.internal.statemachine;
 
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionCloseEntryDecoder;
-import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.codecs.entry.TimerEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
@@ -67,6 +66,7 @@ public final class CommandApplier
     private final Pushes pushes;
     private final SessionApplier sessionApplier;
     private final Timers timers = new Timers();
+    private final Keys keys = new Keys();
     private final Supplier<Boolean> isAppliedDuringSnapshot;
 
     /** Fencing token of the last command; never falls. */
@@ -98,8 +98,8 @@ public final class CommandApplier
         this.state = new AppliedState(
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
-        this.appliedLimits = new AppliedLimits(state, timers, sessions.memory());
-        this.sessionApplier = new SessionApplier(sessions, pushes, cursor, state, listener);
+        this.appliedLimits = new AppliedLimits(state, timers, sessions.memory(), keys);
+        this.sessionApplier = new SessionApplier(sessions, pushes, keys, cursor, state, listener);
     }
 
     /** Whether a stack frame calls the state machine with a command or a timer. */
@@ -290,6 +290,18 @@ public final class CommandApplier
         return timers;
     }
 
+    /** The request keys at {@link #appliedIndex()}: part of the replicated state, too. */
+    public Keys keys()
+    {
+        return keys;
+    }
+
+    /** Drops the request keys, and returns what loads those of a snapshot. */
+    public SnapshotLoader loadKeys()
+    {
+        return keys.load(state.reply.content.capacity());
+    }
+
     /** Digest of the replicated state at {@link #appliedIndex()}; 0 if the state machine has none. */
     public long stateDigest()
     {
@@ -297,10 +309,10 @@ public final class CommandApplier
         return 0 == digest ? 0 : digest + engineDigest();
     }
 
-    /** Digest of what the engine keeps beside the state machine: sessions, messages and timers. */
+    /** Digest of what the engine keeps beside the state machine: sessions, messages, timers and keys. */
     public long engineDigest()
     {
-        return sessions.digest() + pushes.digest() + timers.digest();
+        return sessions.digest() + pushes.digest() + timers.digest() + keys.digest();
     }
 
     /** As {@link StateMachine#stateSize()}. */
@@ -342,6 +354,7 @@ public final class CommandApplier
         if (started)
         {
             started = false;
+            keys.clear();
             state.run("onStop", state.stateMachine::onStop);
         }
     }
@@ -359,10 +372,11 @@ public final class CommandApplier
         state.isInEntry = true;
         while (timersLeft > 0 && cursor.next())
         {
-            final boolean isNewTerm = cursor.term() != state.term;
+            final long termStep = cursor.term() - state.term;
             applyEntry(toIndex);
-            if (isNewTerm)
+            if (0 != termStep)
             {
+                keys.onNewTerm(termStep, cursor.clusterTimeNs());
                 state.applyNewTerm();
             }
             sessionApplier.onEntryEnd();
@@ -389,14 +403,13 @@ public final class CommandApplier
 
         sessionApplier.onTime();
         final int type = cursor.type();
-        if (EntryType.SESSION_COMMAND == type || EntryType.COMMAND == type || EntryType.TIMER == type)
+        if (CommandLayout.hasCommand(type) || EntryType.COMMAND == type || EntryType.TIMER == type)
         {
             checkToken();
         }
         if (cursor.payloadLength() < minPayloadLength(type))
         {
-            state.onCommandSkipped();
-            listener.onMalformed(index, cursor.term(), cursor.payloadLength());
+            sessionApplier.skipMalformed();
             return;
         }
         switch (type)
@@ -407,12 +420,14 @@ public final class CommandApplier
             {
                 // The rest of the configuration took effect when it was appended.
                 appliedLimits.apply(Configuration.decode(
-                    cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength()), index);
+                    cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength()), cursor);
                 state.onEntryDone();
             }
             case EntryType.BARE_COMMAND -> applyBareCommand();
-            case EntryType.SESSION_COMMAND -> sessionApplier.applyCommand();
+            case EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.NUMBERED_COMMAND, EntryType.SETTLE,
+                EntryType.REMOVE_SENDER -> sessionApplier.applyCommand();
             case EntryType.SESSION_OPEN, EntryType.NAMED_SESSION_OPEN -> sessionApplier.applyOpen();
+            case EntryType.SENDER_OPEN -> sessionApplier.applySenderOpen();
             case EntryType.SESSION_CLOSE -> sessionApplier.applyClose();
             case EntryType.SESSION_KEEP_ALIVE -> sessionApplier.applyKeepAlive();
             case EntryType.TIMER -> applyTimers();
@@ -425,7 +440,6 @@ public final class CommandApplier
         return switch (type)
         {
             case EntryType.COMMAND -> CommandEntryDecoder.BLOCK_LENGTH;
-            case EntryType.SESSION_COMMAND -> SessionCommandEntryDecoder.BLOCK_LENGTH;
             // This entry ended here before it had a limit of messages.
             case EntryType.SESSION_OPEN -> SessionOpenEntryDecoder.pushRetentionEncodingOffset();
             case EntryType.NAMED_SESSION_OPEN -> SessionOpenEntryDecoder.BLOCK_LENGTH;

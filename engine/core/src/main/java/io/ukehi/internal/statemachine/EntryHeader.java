@@ -31,6 +31,12 @@ public final class EntryHeader implements CommandHeader
         return null == session ? 0 : session.clientId();
     }
 
+    /** The session that has sent the command, and has kept its reply by the time of the listener's call; or null. */
+    public SessionState session()
+    {
+        return session;
+    }
+
     @Override
     public ClientIdentity client()
     {

@@ -2,7 +2,6 @@ package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.bounded.RecordRing;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -17,6 +16,8 @@ final class ReplyCache
     private static final int INITIAL_SLOTS = 16;
     private static final int INITIAL_CAPACITY = 1024;
 
+    /** The highest byte of the index has the ordinal of the {@link Verdict}. */
+    private static final int VERDICT_SHIFT = 56;
     private static final int INDEX_OFFSET = 0;
     private static final int TOKEN_OFFSET = INDEX_OFFSET + Long.BYTES;
     /** Bytes of all replies before this one. */
@@ -36,22 +37,28 @@ final class ReplyCache
         ring.startAt(sequence);
     }
 
-    void add(
-        final long sequence,
-        final long index,
-        final long token,
-        final DirectBuffer reply,
-        final int offset,
-        final int length)
+    /** Adds a reply. Returns the offset in {@link #buffer()} at which the caller must write its bytes. */
+    int add(final long sequence, final long indexAndVerdict, final long token, final int length)
     {
         Invariant.check(sequence == ring.next(), "replies are kept in order", sequence, ring.next());
         final int at = ring.add(REPLY_OFFSET + length);
         final MutableDirectBuffer bytes = ring.buffer();
-        bytes.putLong(at + INDEX_OFFSET, index);
+        bytes.putLong(at + INDEX_OFFSET, indexAndVerdict);
         bytes.putLong(at + TOKEN_OFFSET, token);
         bytes.putLong(at + START_OFFSET, total);
-        bytes.putBytes(at + REPLY_OFFSET, reply, offset, length);
         total += length;
+        return at + REPLY_OFFSET;
+    }
+
+    static long indexAndVerdict(final long index, final Verdict verdict)
+    {
+        return index | (long)verdict.ordinal() << VERDICT_SHIFT;
+    }
+
+    /** Null if the value has none. */
+    static Verdict verdictOf(final long indexAndVerdict)
+    {
+        return Verdict.of((int)(indexAndVerdict >>> VERDICT_SHIFT));
     }
 
     /** Forgets the replies below a sequence. */
@@ -99,9 +106,14 @@ final class ReplyCache
         return sequence <= ring.first() ? bytes() : sequence >= ring.next() ? 0 : total - known(sequence, START_OFFSET);
     }
 
-    long index(final long sequence)
+    long indexAndVerdict(final long sequence)
     {
         return known(sequence, INDEX_OFFSET);
+    }
+
+    long index(final long sequence)
+    {
+        return indexAndVerdict(sequence) & (1L << VERDICT_SHIFT) - 1;
     }
 
     long token(final long sequence)
@@ -114,7 +126,7 @@ final class ReplyCache
         return ring.buffer().getLong(ring.offset(sequence) + fieldOffset);
     }
 
-    DirectBuffer buffer()
+    MutableDirectBuffer buffer()
     {
         return ring.buffer();
     }

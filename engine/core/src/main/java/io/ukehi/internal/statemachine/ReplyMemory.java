@@ -134,6 +134,20 @@ public final class ReplyMemory
         return (int)Math.min(wanted, Math.max(MIN_SESSION_LIMIT, limit / FIRST_SESSION_PART / (others + 1)));
     }
 
+    /** Whether there may be another name while those without a session keep so many bytes. The same on every member. */
+    boolean hasRoomForName(final long idleBytes)
+    {
+        return idleBytes < agreedLimit / 4;
+    }
+
+    /** A session has ended, and its name keeps the replies. */
+    void onIdle(final SessionState session)
+    {
+        session.proposals.in(0);
+        session.replies.trim();
+        onChanged(session);
+    }
+
     /** A session has more or fewer commands in flight. */
     public void onProposals(final SessionState session)
     {

@@ -1,21 +1,23 @@
 package io.ukehi.internal.statemachine;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.entry.SessionCloseEntryDecoder;
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionKeepAliveEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
+import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.SessionEnd;
 import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Applies the entries of sessions (Raft thesis, section 6.3). A command's entry is handled as follows:
  * <pre>
  *   session            sequence          room for a reply
- *   gone               any               -                   nothing: the client has been told, or will be
+ *   gone or overtaken  any               -                   nothing: the client has been told, or will be
  *   closed             above the last    -                   nothing: the state machine has shut the client out
  *   there              lastSequence + 1  yes                 applied, and the reply is kept
  *   there              lastSequence + 1  no                  not taken: to be sent again
@@ -24,6 +26,9 @@ import org.agrona.DirectBuffer;
  * </pre>
  * There is room while the session keeps fewer bytes of replies than its limit, and all sessions fewer than the members
  * have agreed on. An entry that repeats a sequence without a command only releases replies.
+ * <p>
+ * A command with a request key or a sender's number may end without reaching the state machine. The session keeps that
+ * {@link Verdict} like any reply, so it stays the same if the client sends the command again.
  * <p>
  * {@link CommandApplier} has skipped the entries that are too short for their type.
  */
@@ -35,6 +40,8 @@ final class SessionApplier
 
     private final Sessions sessions;
     private final Pushes pushes;
+    private final Keys keys;
+    private final KeyApplier keyApplier;
     private final EntryCursor cursor;
     private final AppliedState state;
     private final AppliedListener listener;
@@ -45,12 +52,15 @@ final class SessionApplier
     SessionApplier(
         final Sessions sessions,
         final Pushes pushes,
+        final Keys keys,
         final EntryCursor cursor,
         final AppliedState state,
         final AppliedListener listener)
     {
         this.sessions = sessions;
         this.pushes = pushes;
+        this.keys = keys;
+        this.keyApplier = new KeyApplier(keys, cursor, state);
         this.cursor = cursor;
         this.state = state;
         this.listener = listener;
@@ -95,26 +105,79 @@ final class SessionApplier
 
     void applyOpen()
     {
+        final int blockLength = SessionOpenEntryDecoder.BLOCK_LENGTH;
+        wrapOpen();
+        final SessionState session = open(ownerAt(blockLength), null);
+        state.onEntryDone();
+        listener.onSessionOpened(open.clientId(), session);
+    }
+
+    void applySenderOpen()
+    {
+        final int blockLength = SessionOpenEntryDecoder.BLOCK_LENGTH;
+        final SenderClaim claim = SenderClaim.read(
+            cursor.buffer(), cursor.payloadOffset() + blockLength, cursor.payloadLength() - blockLength);
+        if (null == claim)
+        {
+            skipMalformed();
+            return;
+        }
+        wrapOpen();
+        final ClientIdentity owner = ownerAt(blockLength + claim.length());
+        final ClaimResult result = sessions.check(open.clientId(), claim, owner);
+        final boolean isAtLimit = ClaimResult.OK == result && null == open(owner, claim);
+        state.onEntryDone();
+        if (isAtLimit)
+        {
+            listener.onSessionOpened(open.clientId(), null);
+        }
+        else
+        {
+            listener.onClaimed(open.clientId(), result, sessions.senders().get(claim.name()));
+        }
+    }
+
+    private void wrapOpen()
+    {
         open.wrap(cursor.buffer(), cursor.payloadOffset(), SessionOpenEntryDecoder.BLOCK_LENGTH,
             SessionOpenEntryDecoder.SCHEMA_VERSION);
         if (cursor.payloadLength() >= SessionOpenEntryDecoder.BLOCK_LENGTH)
         {
             pushes.limit(open.pushRetention());
         }
-        final long clientId = open.clientId();
+    }
+
+    private ClientIdentity ownerAt(final int offset)
+    {
+        return SessionOwner.read(cursor.buffer(), cursor.payloadOffset() + offset, cursor.payloadLength() - offset);
+    }
+
+    /** As {@link Sessions#open}. A new session takes the name of the claim, unless that is null. */
+    private SessionState open(final ClientIdentity owner, final SenderClaim claim)
+    {
         final SessionState session = sessions.open(
-            cursor.index(), clientId, open.timeoutNs(), open.sessionLimit(), open.replyLimit(),
+            cursor.index(), open.clientId(), open.timeoutNs(), open.sessionLimit(), open.replyLimit(),
             open.replyBytesLimit());
         if (null != session && session.id() == cursor.index())
         {
-            session.owner = SessionOwner.read(
-                cursor.buffer(), cursor.payloadOffset() + SessionOpenEntryDecoder.BLOCK_LENGTH,
-                cursor.payloadLength() - SessionOpenEntryDecoder.BLOCK_LENGTH);
+            session.owner = owner;
+            final SessionState overtaken =
+                null == claim ? null : sessions.senders().take(claim, session, cursor.clusterTimeNs());
             state.change(
                 "onSessionOpened", () -> state.stateMachine.onSessionOpened(session.id(), cursor.clusterTimeNs()));
+            if (null != overtaken)
+            {
+                listener.onOvertaken(overtaken);
+            }
         }
-        state.onEntryDone();
-        listener.onSessionOpened(clientId, session);
+        return session;
+    }
+
+    /** Skips an entry that no correct leader writes. */
+    void skipMalformed()
+    {
+        state.onCommandSkipped();
+        listener.onMalformed(cursor.index(), cursor.term(), cursor.payloadLength());
     }
 
     void applyClose()
@@ -142,6 +205,7 @@ final class SessionApplier
             keepAlive.wrap(cursor.buffer(), offset, blockLength, SessionKeepAliveEntryDecoder.SCHEMA_VERSION);
             sessions.touch(keepAlive.sessionId());
         }
+        keys.forget(cursor.clusterTimeNs(), Keys.FORGOTTEN_BY_KEEP_ALIVE);
         state.onEntryDone();
     }
 
@@ -150,10 +214,17 @@ final class SessionApplier
         final int blockLength = SessionCommandEntryDecoder.BLOCK_LENGTH;
         final DirectBuffer buffer = cursor.buffer();
         final int offset = cursor.payloadOffset();
+        final int headLength = CommandLayout.headLength(cursor.type(), buffer, offset, cursor.payloadLength());
+        if (CommandLayout.MALFORMED == headLength)
+        {
+            skipMalformed();
+            return;
+        }
+
         final long sessionId = buffer.getLong(offset + SESSION_ID_OFFSET, LITTLE_ENDIAN);
         final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET, LITTLE_ENDIAN);
         final SessionState session = sessions.touch(sessionId);
-        if (null == session)
+        if (null == session || session.isOvertaken)
         {
             CoverageMark.COMMAND_OF_NO_SESSION.hit();
             state.onCommandSkipped();
@@ -180,12 +251,7 @@ final class SessionApplier
         }
         else if (isNext && hasMemory && session.hasRoomFor(sequence, session.firstUnanswered(), 0))
         {
-            state.applyCommand(sessionId, sequence, session, offset + blockLength, length);
-            final ReplyBuffer reply = state.reply;
-            session.onApplied(sequence, cursor.index(), cursor.token(), reply.content, 0, reply.length());
-            session.proposals.onApplied(cursor.term(), length, reply.length());
-            state.onEntryDone();
-            listener.onApplied(state.header, reply.content, 0, reply.length());
+            applyNext(session, headLength);
         }
         else
         {
@@ -199,6 +265,74 @@ final class SessionApplier
             listener.onNotTaken(session, sequence);
         }
         sessions.memory().onChanged(session);
+    }
+
+    /** The session takes the entry as its next command. */
+    private void applyNext(final SessionState session, final int headLength)
+    {
+        final int type = cursor.type();
+        final int length = cursor.payloadLength() - CommandLayout.BLOCK_LENGTH;
+        final boolean isApplied = switch (type)
+        {
+            case EntryType.SESSION_COMMAND -> applyPlain(session, 0, headLength);
+            case EntryType.NUMBERED_COMMAND -> applyNumbered(session, headLength);
+            case EntryType.KEYED_COMMAND -> keyApplier.applyCommand(session, headLength);
+            default -> answer(session);
+        };
+        if (isApplied)
+        {
+            session.proposals.onApplied(cursor.term(), length, state.reply.length());
+            state.onEntryDone();
+            listener.onApplied(state.header, state.reply.content, 0, state.reply.length());
+            return;
+        }
+
+        session.proposals.onApplied(cursor.term(), length, session.replyLength(session.lastSequence()));
+        if (CommandLayout.hasCommand(type))
+        {
+            state.onCommandSkipped();
+        }
+        else
+        {
+            state.onEntryDone();
+        }
+        listener.onRepeated(session, session.lastSequence());
+    }
+
+    /** Returns true, because the state machine has got the command. */
+    private boolean applyPlain(final SessionState session, final long number, final int headLength)
+    {
+        state.applyCommand(session, number, cursor.payloadOffset() + headLength, cursor.payloadLength() - headLength);
+        return true;
+    }
+
+    /** Returns whether the state machine has got the command. */
+    private boolean applyNumbered(final SessionState session, final int headLength)
+    {
+        final long number = cursor.buffer().getLong(cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, LITTLE_ENDIAN);
+        if (null == session.sender || number <= session.sender.lastNumber)
+        {
+            session.keepRefusal(Verdict.NUMBER_USED, number);
+            return false;
+        }
+        session.sender.lastNumber = number;
+        return applyPlain(session, number, headLength);
+    }
+
+    /** Carries out a request to the engine. Returns false, because the state machine gets nothing. */
+    private boolean answer(final SessionState session)
+    {
+        if (EntryType.SETTLE == cursor.type())
+        {
+            keyApplier.settle(session);
+            return false;
+        }
+        final String name = cursor.buffer().getStringWithoutLengthAscii(
+            cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, cursor.payloadLength() - CommandLayout.BLOCK_LENGTH);
+        final ClaimResult result = sessions.senders().remove(name, session.owner);
+        final int offset = session.keep(Verdict.APPLIED, cursor.index(), cursor.token(), 0, Byte.BYTES);
+        session.replies.buffer().putByte(offset, (byte)result.ordinal());
+        return false;
     }
 
     private void onRepeated(final SessionState session, final long sequence)

@@ -27,7 +27,25 @@ public interface SessionListener
     {
     }
 
-    /** A client has repeated an applied command, and the session still has the reply. */
+    /**
+     * A client has asked for a sender's name.
+     *
+     * @param sender the sender with that name, whose session is the client's if the result is OK; null if there is
+     *               none.
+     */
+    default void onClaimed(final long clientId, final ClaimResult result, final SenderState sender)
+    {
+    }
+
+    /** Another session has taken this session's name. This comes again and again, until the client gives it up. */
+    default void onOvertaken(final SessionState session)
+    {
+    }
+
+    /**
+     * The session has the reply to a command that the state machine has not got now: the client has repeated it, or the
+     * engine itself has answered it.
+     */
     default void onRepeated(final SessionState session, final long sequence)
     {
     }

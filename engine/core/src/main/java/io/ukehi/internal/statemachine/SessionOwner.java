@@ -12,7 +12,8 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SessionOwner
 {
-    static final int MAX_LENGTH = 2 + ClientIdentity.MAX_NAME_LENGTH;
+    /** Greatest length in bytes. */
+    public static final int MAX_LENGTH = 2 + ClientIdentity.MAX_NAME_LENGTH;
 
     private static final ClientIdentity.Role[] ROLES = ClientIdentity.Role.values();
 

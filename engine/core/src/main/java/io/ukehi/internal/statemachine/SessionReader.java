@@ -28,6 +28,19 @@ final class SessionReader
         return at < end;
     }
 
+    int remaining()
+    {
+        return end - at;
+    }
+
+    /** Skips the next 8 bytes if they are 0. Returns whether it has. */
+    boolean skipZero()
+    {
+        final boolean isZero = remaining() >= Long.BYTES && 0 == buffer.getLong(at);
+        at += isZero ? Long.BYTES : 0;
+        return isZero;
+    }
+
     long nextLong()
     {
         return buffer.getLong(skip(Long.BYTES), LITTLE_ENDIAN);

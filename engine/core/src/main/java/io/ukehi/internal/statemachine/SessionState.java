@@ -1,11 +1,11 @@
 package io.ukehi.internal.statemachine;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * One replicated session: which of its commands were applied, and the replies that its client may not have received
@@ -18,12 +18,20 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SessionState
 {
+    /** In the session of a named sender, each kept reply begins with the command's number; 0 if it has none. */
+    public static final int NUMBER_LENGTH = Long.BYTES;
+
+    /** Greatest length in a snapshot, without the replies. */
+    static final int MAX_HEAD_LENGTH = 6 * Long.BYTES + 2 * Integer.BYTES + SessionOwner.MAX_LENGTH;
+
+    private static final byte[] NO_NAME = new byte[0];
+
     private final long id;
     private final long clientId;
     private final long timeoutNs;
     private final int replyLimit;
     private final int replyBytesLimit;
-    final ReplyCache replies = new ReplyCache();
+    ReplyCache replies = new ReplyCache();
     // What ReplyMemory has counted for this session.
     long countedKeptBytes;
     int countedMemoryBytes;
@@ -32,6 +40,10 @@ public final class SessionState
     long lastActiveNs;
     ClientIdentity owner;
     boolean isClosed;
+    /** The name that it holds; null if it holds none. */
+    SenderState sender;
+    boolean isOvertaken;
+    private byte[] ownerName;
     private long lastSequence;
     private long firstUnanswered = 1;
 
@@ -70,6 +82,43 @@ public final class SessionState
     public ClientIdentity owner()
     {
         return owner;
+    }
+
+    /** The name of the owner in UTF-8; empty for a client without a certificate. */
+    byte[] ownerName()
+    {
+        if (null == ownerName)
+        {
+            ownerName = null == owner ? NO_NAME : owner.name().getBytes(UTF_8);
+        }
+        return ownerName;
+    }
+
+    /** The name that it holds; null if it holds none. */
+    public SenderState sender()
+    {
+        return sender;
+    }
+
+    /** Whether a later session has taken its name, so that none of its commands is applied any more. */
+    public boolean isOvertaken()
+    {
+        return isOvertaken;
+    }
+
+    /** Continues the sequence and the kept replies of the session that has held the name before. */
+    void takeOver(final SessionState before)
+    {
+        final ReplyCache empty = replies;
+        replies = before.replies;
+        lastSequence = before.lastSequence;
+        firstUnanswered = before.firstUnanswered;
+
+        before.replies = empty;
+        before.firstUnanswered = lastSequence + 1;
+        before.replies.startAt(before.firstUnanswered);
+        before.sender = null;
+        before.isOvertaken = true;
     }
 
     /**
@@ -149,6 +198,12 @@ public final class SessionState
         return replies.index(sequence);
     }
 
+    /** How a command with a kept reply has ended. */
+    public Verdict verdict(final long sequence)
+    {
+        return ReplyCache.verdictOf(replies.indexAndVerdict(sequence));
+    }
+
     /** Fencing token of a command with a kept reply. */
     public long replyToken(final long sequence)
     {
@@ -173,17 +228,28 @@ public final class SessionState
         return replies.length(sequence);
     }
 
-    void onApplied(
-        final long sequence,
-        final long index,
-        final long token,
-        final DirectBuffer reply,
-        final int offset,
-        final int length)
+    /**
+     * The next command has ended. Returns the offset in the buffer of {@link #replies} at which the caller must write
+     * its reply.
+     *
+     * @param number that a named sender has given the command; 0 for none.
+     */
+    int keep(final Verdict verdict, final long index, final long token, final long number, final int length)
     {
-        Invariant.check(sequence == lastSequence + 1, "commands of a session are applied in order", sequence);
-        replies.add(sequence, index, token, reply, offset, length);
-        lastSequence = sequence;
+        final long indexAndVerdict = ReplyCache.indexAndVerdict(index, verdict);
+        if (null == sender)
+        {
+            return replies.add(++lastSequence, indexAndVerdict, token, length);
+        }
+        final int offset = replies.add(++lastSequence, indexAndVerdict, token, NUMBER_LENGTH + length);
+        replies.buffer().putLong(offset, number, LITTLE_ENDIAN);
+        return offset + NUMBER_LENGTH;
+    }
+
+    /** The next command has ended without reaching the state machine. */
+    void keepRefusal(final Verdict verdict, final long number)
+    {
+        keep(verdict, 0, 0, number, 0);
     }
 
     /** What the leader of a term has proposed. */
@@ -204,6 +270,10 @@ public final class SessionState
         if (null != owner)
         {
             digest = mix(digest, (long)owner.name().hashCode() << Byte.SIZE | owner.role().ordinal());
+        }
+        if (isOvertaken)
+        {
+            digest = mix(digest, 1);
         }
         digest = mix(digest, lastActiveNs);
         digest = mix(digest, lastSequence);
@@ -229,13 +299,13 @@ public final class SessionState
             buffer.putLong(at, value, LITTLE_ENDIAN);
             at += Long.BYTES;
         }
-        buffer.putInt(at, replyLimit, LITTLE_ENDIAN);
+        buffer.putInt(at, isOvertaken ? -replyLimit : replyLimit, LITTLE_ENDIAN);
         buffer.putInt(at + Integer.BYTES, replyBytesLimit, LITTLE_ENDIAN);
         at = SessionOwner.write(owner, buffer, at + 2 * Integer.BYTES);
         for (long sequence = firstUnanswered; sequence <= lastSequence; sequence++)
         {
             final int length = replies.length(sequence);
-            buffer.putLong(at, replies.index(sequence), LITTLE_ENDIAN);
+            buffer.putLong(at, replies.indexAndVerdict(sequence), LITTLE_ENDIAN);
             buffer.putLong(at + Long.BYTES, replies.token(sequence), LITTLE_ENDIAN);
             buffer.putInt(at + 2 * Long.BYTES, length, LITTLE_ENDIAN);
             at += 2 * Long.BYTES + Integer.BYTES;
@@ -256,21 +326,25 @@ public final class SessionState
         final long first = in.nextLong();
         final long firstUnanswered = Math.abs(first);
         final long lastSequence = in.nextLong();
+        final int replyLimit = in.nextInt();
         final SessionState session =
-            new SessionState(id, clientId, Math.abs(timeoutNs), in.nextInt(), in.nextInt(), lastActiveNs);
+            new SessionState(id, clientId, Math.abs(timeoutNs), Math.abs(replyLimit), in.nextInt(), lastActiveNs);
         in.check(firstUnanswered > 0 && lastSequence >= firstUnanswered - 1, "sequences of session", id);
         session.owner = first < 0 ? SessionOwner.read(in) : ownerBefore;
         session.isClosed = timeoutNs < 0;
+        session.isOvertaken = replyLimit < 0;
         session.firstUnanswered = firstUnanswered;
         session.lastSequence = firstUnanswered - 1;
         session.replies.startAt(firstUnanswered);
         while (session.lastSequence < lastSequence)
         {
-            final long index = in.nextLong();
+            final long indexAndVerdict = in.nextLong();
             final long token = in.nextLong();
             final int length = in.nextInt();
             final int offset = in.skip(length);
-            session.onApplied(session.lastSequence + 1, index, token, in.buffer(), offset, length);
+            in.check(null != ReplyCache.verdictOf(indexAndVerdict), "verdict in session", id);
+            final int at = session.replies.add(++session.lastSequence, indexAndVerdict, token, length);
+            session.replies.buffer().putBytes(at, in.buffer(), offset, length);
         }
         session.replies.trim();
         return session;

@@ -1,17 +1,18 @@
 package io.ukehi.internal.statemachine;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.statemachine.ClientIdentity;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The sessions of clients: replicated state beside the state machine's, which depends on log entries alone. So every
@@ -35,7 +36,6 @@ public final class Sessions
     /** Bytes of a table without sessions, which may all be 0. */
     public static final int HEAD_LENGTH = 3 * Long.BYTES;
 
-    private static final int SESSION_LENGTH = 6 * Long.BYTES + 2 * Integer.BYTES;
     private static final int MAX_REPLY_LIMIT = 64 * 1024;
 
     private final Long2ObjectHashMap<SessionState> byId = new Long2ObjectHashMap<>();
@@ -43,6 +43,7 @@ public final class Sessions
     /** Ordered by id, so that every replica visits them in the same order. */
     private final ArrayList<SessionState> all = new ArrayList<>();
     private final ReplyMemory memory = new ReplyMemory(all);
+    private final Senders senders = new Senders(memory);
     /** The one asked for last, because commands of a session come in runs; null if there is none. */
     private SessionState latest;
     private long timeNs;
@@ -75,6 +76,12 @@ public final class Sessions
         return memory;
     }
 
+    /** The names of senders. */
+    public Senders senders()
+    {
+        return senders;
+    }
+
     /** Number of sessions. */
     public int count()
     {
@@ -101,6 +108,22 @@ public final class Sessions
     public SessionState ofClient(final long clientId)
     {
         return byClientId.get(clientId);
+    }
+
+    /**
+     * Whether a client may take a sender's name, or holds it already.
+     *
+     * @param identity null if the client has no certificate.
+     */
+    public ClaimResult check(final long clientId, final SenderClaim claim, final ClientIdentity identity)
+    {
+        final SessionState session = ofClient(clientId);
+        if (null == session)
+        {
+            return senders.check(claim, identity);
+        }
+        return null != session.sender && session.sender.name().equals(claim.name()) ?
+            ClaimResult.OK : ClaimResult.SESSION_ENDED;
     }
 
     /** Session time since a session's last entry or keep-alive, in nanoseconds. */
@@ -202,7 +225,14 @@ public final class Sessions
         {
             byClientId.remove(session.clientId());
             all.remove(session);
-            memory.onRemoved(session);
+            if (null == session.sender)
+            {
+                memory.onRemoved(session);
+            }
+            else
+            {
+                senders.onSessionEnd(session, clusterTimeNs);
+            }
         }
         return session;
     }
@@ -227,18 +257,14 @@ public final class Sessions
             digest = SessionState.mix(digest, timeNs - all.get(i).lastActiveNs);
             digest = SessionState.mix(digest, all.get(i).digest());
         }
-        return digest;
+        return senders.digest(digest);
     }
 
     /** Bytes that are enough for {@link #writeTo}. */
     public int maxEncodedLength()
     {
-        long length = HEAD_LENGTH + memory.keptBytes();
-        for (int i = 0; i < all.size(); i++)
-        {
-            length += SESSION_LENGTH + (null == all.get(i).owner ? 0 : SessionOwner.MAX_LENGTH);
-        }
-        return Math.toIntExact(length);
+        return Math.toIntExact(HEAD_LENGTH + memory.keptBytes() + (long)all.size() * SessionState.MAX_HEAD_LENGTH +
+            Long.BYTES + senders.maxEncodedLength());
     }
 
     /**
@@ -249,9 +275,14 @@ public final class Sessions
      *     id | client id | timeout | last active | first unanswered | last sequence      8 bytes each
      *       (the timeout is negative if the state machine has closed the session; 0.2.0 and before never do)
      *     reply limit | reply bytes limit                                                4 bytes each
+     *       (the reply limit is negative if the session is overtaken)
      *     a {@link SessionOwner} if it has one. Then first unanswered is negated, which 0.2.0 and before refuse
      *     for each reply from first unanswered to last sequence:
-     *       index (8) | token (8) | length (4) | bytes
+     *       index (7) | {@link Verdict} (1) | token (8) | length (4) | bytes
+     *   if there are named senders: 0 (8), and for each sender, by name:
+     *     its {@link SenderClaim} | last number (8) | time of its last change (8) | id of its open session, or 0 (8)
+     *     0, or 1 and a {@link SessionOwner}
+     *     its last session as above, if that is not open
      * </pre>
      * The first version with owners wrote minus the owner's length (8) and the owner before the id. That is still read.
      *
@@ -268,6 +299,11 @@ public final class Sessions
         for (final SessionState session : all)
         {
             at = session.writeTo(buffer, at);
+        }
+        if (senders.count() > 0)
+        {
+            buffer.putLong(at, 0);
+            at = senders.writeTo(buffer, at + Long.BYTES);
         }
         return at - offset;
     }
@@ -287,12 +323,13 @@ public final class Sessions
         timeNs = in.nextLong();
         clusterTimeNs = in.nextLong();
         term = in.nextLong();
-        while (in.hasNext())
+        while (in.hasNext() && !in.skipZero())
         {
             final SessionState session = SessionState.readFrom(in);
             in.check(all.isEmpty() || all.get(all.size() - 1).id() < session.id(), "order of session", session.id());
             add(session);
         }
+        senders.readFrom(in, byId::get);
     }
 
     /** Drops all sessions, so that their memory is free for those of a snapshot. */
@@ -301,6 +338,7 @@ public final class Sessions
         latest = null;
         byId.clear();
         byClientId.clear();
+        senders.clear();
         all.forEach(memory::onRemoved);
         all.clear();
         earliestExpiryNs = Long.MAX_VALUE;

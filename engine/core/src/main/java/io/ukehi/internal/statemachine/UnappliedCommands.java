@@ -1,31 +1,38 @@
 package io.ukehi.internal.statemachine;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Records which commands of the log were committed but not applied: a client sent them again to the next leader, an
- * earlier one was missing, or their session had ended. There are few of them. Subscribers of the log do not get them.
+ * earlier one was missing, their session had ended, or their request key or number was used. Subscribers of the log do
+ * not get them.
  * <p>
- * The list is complete from an index on, so nothing is known about the entries before that. If it is full, it forgets
- * the lowest indexes. Duty-cycle thread.
+ * Customers may repeat many keys, so the record has a bit for each entry, in groups of 64 entries, and leaves out the
+ * groups without any. It is complete from an index on, so nothing is known about the entries before that. If it is
+ * full, it forgets the lowest indexes. Duty-cycle thread.
  */
 public final class UnappliedCommands
 {
-    /** Most indexes that are kept. */
-    public static final int LIMIT = 64 * 1024;
+    /** Most groups that are kept. They cover at least the last 8 million entries. */
+    public static final int LIMIT = 128 * 1024;
 
+    /** Releases up to 0.3.0 write and read only plain indexes, and never more than so many. */
+    private static final int MAX_PLAIN_COUNT = 64 * 1024;
+    private static final int GROUP_SHIFT = 6;
     private static final int INITIAL_CAPACITY = 64;
 
-    /** Rising. */
-    private long[] indexes = new long[INITIAL_CAPACITY];
+    /** The numbers of the groups, rising, and the bits of each. */
+    private long[] groups = new long[INITIAL_CAPACITY];
+    private long[] bits = new long[INITIAL_CAPACITY];
     private int begin;
     private int end;
+    private long lastIndex;
     private long completeFrom = 1;
 
     /** The state was replaced: nothing is known of entries before this one. */
@@ -39,35 +46,51 @@ public final class UnappliedCommands
     /** A command was committed and not applied. */
     void add(final long index)
     {
-        Invariant.check(begin == end || index > indexes[end - 1], "indexes rise", index);
-        if (end - begin == LIMIT)
+        Invariant.check(begin == end || index > lastIndex, "indexes rise", index);
+        lastIndex = index;
+        if (begin == end || groups[end - 1] != index >>> GROUP_SHIFT)
         {
-            forgetBefore(indexes[begin] + 1);
+            if (end - begin == LIMIT)
+            {
+                forgetBefore(groups[begin] + 1 << GROUP_SHIFT);
+            }
+            if (end == groups.length)
+            {
+                makeRoom();
+            }
+            groups[end] = index >>> GROUP_SHIFT;
+            bits[end++] = 0;
         }
-        if (end == indexes.length)
-        {
-            makeRoom();
-        }
-        indexes[end++] = index;
+        bits[end - 1] |= 1L << index;
     }
 
     private void makeRoom()
     {
         final int size = end - begin;
-        final long[] target = size > indexes.length / 2 ?
-            new long[Math.min(2 * indexes.length, 2 * LIMIT)] : indexes;
-        System.arraycopy(indexes, begin, target, 0, size);
-        indexes = target;
+        final int capacity = size > groups.length / 2 ? Math.min(2 * groups.length, LIMIT + LIMIT / 4) : groups.length;
+        groups = movedToFront(groups, capacity);
+        bits = movedToFront(bits, capacity);
         begin = 0;
         end = size;
+    }
+
+    private long[] movedToFront(final long[] values, final int capacity)
+    {
+        final long[] target = capacity == values.length ? values : new long[capacity];
+        System.arraycopy(values, begin, target, 0, end - begin);
+        return target;
     }
 
     /** Entries before this one are no longer in the log. */
     public void forgetBefore(final long index)
     {
-        while (begin < end && indexes[begin] < index)
+        while (begin < end && groups[begin] < index >>> GROUP_SHIFT)
         {
             begin++;
+        }
+        if (begin < end && groups[begin] == index >>> GROUP_SHIFT)
+        {
+            bits[begin] &= -1L << index;
         }
         completeFrom = Math.max(completeFrom, index);
     }
@@ -81,28 +104,39 @@ public final class UnappliedCommands
     /** Whether the command at this index was not applied. */
     public boolean contains(final long index)
     {
-        return begin < end && index <= indexes[end - 1] && Arrays.binarySearch(indexes, begin, end, index) >= 0;
+        final int at = index > lastIndex ? -1 : Arrays.binarySearch(groups, begin, end, index >>> GROUP_SHIFT);
+        return at >= 0 && 0 != (bits[at] & 1L << index);
     }
 
     /**
-     * Writes what is known of the entries up to an index: the first index of which that is complete, and the indexes
-     * of commands that were not applied, as int64 each.
+     * Writes what is known of the entries up to an index, as int64 each: the first index of which that is complete, and
+     * the indexes of commands that were not applied. If there are many, it writes the complement of each group's number
+     * and its bits instead of the indexes.
      */
     public byte[] encode(final long toIndex)
     {
-        int count = 0;
-        while (begin + count < end && indexes[begin + count] <= toIndex)
+        final boolean isPlain = size() <= MAX_PLAIN_COUNT;
+        final ByteBuffer bytes =
+            ByteBuffer.allocate(Long.BYTES * (1 + (isPlain ? size() : 2 * (end - begin)))).order(LITTLE_ENDIAN);
+        bytes.putLong(completeFrom);
+        for (int at = begin; at < end && groups[at] <= toIndex >>> GROUP_SHIFT; at++)
         {
-            count++;
+            long wanted = groups[at] == toIndex >>> GROUP_SHIFT ? bits[at] & -1L >>> ~toIndex : bits[at];
+            if (!isPlain)
+            {
+                bytes.putLong(~groups[at]).putLong(wanted);
+            }
+            for (; isPlain && 0 != wanted; wanted &= wanted - 1)
+            {
+                bytes.putLong(firstIndexOf(groups[at], wanted));
+            }
         }
-        final byte[] bytes = new byte[(1 + count) * Long.BYTES];
-        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        buffer.putLong(0, completeFrom, LITTLE_ENDIAN);
-        for (int i = 0; i < count; i++)
-        {
-            buffer.putLong((1 + i) * Long.BYTES, indexes[begin + i], LITTLE_ENDIAN);
-        }
-        return bytes;
+        return Arrays.copyOf(bytes.array(), bytes.position());
+    }
+
+    private static long firstIndexOf(final long group, final long groupBits)
+    {
+        return (group << GROUP_SHIFT) + Long.numberOfTrailingZeros(groupBits);
     }
 
     /**
@@ -117,7 +151,17 @@ public final class UnappliedCommands
         {
             for (int at = Long.BYTES; at + Long.BYTES <= buffer.capacity(); at += Long.BYTES)
             {
-                add(buffer.getLong(at, LITTLE_ENDIAN));
+                final long value = buffer.getLong(at, LITTLE_ENDIAN);
+                if (value >= 0)
+                {
+                    add(value);
+                    continue;
+                }
+                at += Long.BYTES;
+                for (long left = buffer.getLong(at, LITTLE_ENDIAN); 0 != left; left &= left - 1)
+                {
+                    add(firstIndexOf(~value, left));
+                }
             }
             if (size() > 0)
             {
@@ -130,6 +174,11 @@ public final class UnappliedCommands
     /** Number of indexes. */
     public int size()
     {
-        return end - begin;
+        int size = 0;
+        for (int at = begin; at < end; at++)
+        {
+            size += Long.bitCount(bits[at]);
+        }
+        return size;
     }
 }

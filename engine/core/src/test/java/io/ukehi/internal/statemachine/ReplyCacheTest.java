@@ -1,15 +1,14 @@
 package io.ukehi.internal.statemachine;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeMap;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReplyCacheTest
 {
@@ -32,7 +31,8 @@ class ReplyCacheTest
             {
                 final byte[] reply = new byte[random.nextInt(4) > 0 ? random.nextInt(20) : random.nextInt(MAX_LENGTH)];
                 random.nextBytes(reply);
-                cache.add(next, 10 * next, ~next, new UnsafeBuffer(reply), 0, reply.length);
+                final int offset = cache.add(next, 10 * next, ~next, reply.length);
+                cache.buffer().putBytes(offset, reply);
                 model.put(next++, reply);
             }
             else

@@ -131,7 +131,8 @@ class SessionsTest
 
     private static void apply(final SessionState session, final long sequence, final int length)
     {
-        session.onApplied(sequence, 100 + sequence, 200 + sequence, REPLY, 0, length);
+        final int offset = session.keep(Verdict.APPLIED, 100 + sequence, 200 + sequence, 0, length);
+        session.replies.buffer().putBytes(offset, REPLY, 0, length);
     }
 
     @Test

@@ -41,14 +41,34 @@ class UnappliedCommandsTest
     @Test
     void shouldForgetTheLowestWhenThereAreTooMany()
     {
-        for (int i = 1; i <= UnappliedCommands.LIMIT + 3; i++)
+        for (int i = 1; i <= 2 * UnappliedCommands.LIMIT + 3; i++)
         {
-            unapplied.add(2L * i);
+            unapplied.add(64L * i + 1);
         }
+        final long first = 64L * (UnappliedCommands.LIMIT + 4);
         assertEquals(UnappliedCommands.LIMIT, unapplied.size());
-        assertEquals(7, unapplied.completeFrom());
-        assertTrue(unapplied.contains(8));
-        assertFalse(unapplied.contains(9));
+        assertEquals(first, unapplied.completeFrom());
+        assertTrue(unapplied.contains(first + 1));
+        assertFalse(unapplied.contains(first + 2));
+    }
+
+    @Test
+    void shouldKnowAMillionRepeatedKeysAlsoAfterARestart()
+    {
+        for (long index = 3; index <= 3_000_000; index += 3)
+        {
+            unapplied.add(index);
+        }
+        final UnappliedCommands next = new UnappliedCommands();
+        next.reset(2_999_991);
+        next.decode(new UnsafeBuffer(unapplied.encode(2_999_990)), 2_999_990);
+
+        assertEquals(1, next.completeFrom());
+        assertEquals(2_999_990 / 3, next.size());
+        for (long index = 1; index <= 3_000_000; index += 997)
+        {
+            assertEquals(0 == index % 3, next.contains(index), "index " + index);
+        }
     }
 
     @Test

@@ -7,10 +7,14 @@ import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.ReplicaListener;
+import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.EntryHeader;
+import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.ClientFrontend;
+import io.ukehi.internal.transport.KeptReply;
+import io.ukehi.internal.transport.SenderAnswer;
 import io.ukehi.raft.Role;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -23,6 +27,7 @@ public abstract class ClientReplies implements ReplicaListener
 {
     private final Supplier<ClientFrontend> frontend;
     private Role role = Role.FOLLOWER;
+    private final KeptReply kept = new KeptReply();
 
     /** @param frontend supplies the current frontend, which is a new object after the media driver was replaced. */
     public ClientReplies(final Supplier<ClientFrontend> frontend)
@@ -61,6 +66,12 @@ public abstract class ClientReplies implements ReplicaListener
         if (header.sessionId() > 0 && (isProposedHere || Role.LEADER == role))
         {
             Stage.APPLY.mark(header.index());
+            if (null != header.session() && null != header.session().sender())
+            {
+                // Only the kept reply has the sender's number.
+                sendKept(header.session(), header.correlationId());
+                return;
+            }
             frontend.get().reply(
                 header.clientId(), header.correlationId(), ReplyCode.COMMITTED, header.index(), header.fencingToken(),
                 reply, offset, length);
@@ -140,10 +151,32 @@ public abstract class ClientReplies implements ReplicaListener
     {
         if (Role.LEADER == role)
         {
-            frontend.get().reply(
-                session.clientId(), sequence, ReplyCode.COMMITTED, session.replyIndex(sequence),
-                session.replyToken(sequence), session.replyBuffer(), session.replyOffset(sequence),
-                session.replyLength(sequence));
+            sendKept(session, sequence);
+        }
+    }
+
+    private void sendKept(final SessionState session, final long sequence)
+    {
+        kept.of(session, sequence);
+        frontend.get().reply(
+            session.clientId(), sequence, kept.code, kept.index, kept.token, kept.buffer, kept.offset, kept.length);
+    }
+
+    @Override
+    public void onClaimed(final long clientId, final ClaimResult result, final SenderState sender)
+    {
+        if (Role.LEADER == role)
+        {
+            frontend.get().senderOpened(clientId, SenderAnswer.of(result, sender, replica().appliedIndex()));
+        }
+    }
+
+    @Override
+    public void onOvertaken(final SessionState session)
+    {
+        if (Role.LEADER == role)
+        {
+            frontend.get().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
         }
     }
 

@@ -2,6 +2,8 @@ package io.ukehi.internal.service;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.Availability;
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
@@ -12,6 +14,7 @@ import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.DoubtStore;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.BackupStream;
@@ -21,6 +24,7 @@ import io.ukehi.internal.replica.PushSource;
 import io.ukehi.internal.replica.ReadRate;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.Streams;
+import io.ukehi.internal.statemachine.SenderClaim;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.internal.timing.Stage;
 import io.ukehi.internal.transport.ClientFrontend;
@@ -54,6 +58,11 @@ public final class ClientService implements ClientHandler
 
     /** What is read from files for subscribers. It takes about 5 percent of a core. */
     private static final long READ_BYTES_PER_SECOND = 7 * 1024 * 1024;
+
+    /** By the value of a {@link CommandKind}. */
+    private static final int[] ENTRY_TYPES = {
+        EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.SETTLE, EntryType.NUMBERED_COMMAND,
+        EntryType.REMOVE_SENDER};
 
     private final Replica replica;
     private final Supplier<ClientFrontend> frontend;
@@ -95,6 +104,8 @@ public final class ClientService implements ClientHandler
         final ClientFrontend present = frontend.get();
         present.onCluster(raft.clusterIdentity(), raft.membersToBegin());
         present.maxCommandLength(raft.maxCommandLength());
+        present.keysAndNames(replica.gate().takesKeysAndNames() ? Availability.AVAILABLE :
+            raft.hasMemberWithoutKeys() ? Availability.OLDER_MEMBER : Availability.PENDING);
         if (Math.abs(nowNs - countedNs) >= COUNT_INTERVAL_NS)
         {
             countedNs = nowNs;
@@ -152,12 +163,18 @@ public final class ClientService implements ClientHandler
         final boolean isMarked = Stage.isOn() && Stage.isMarked(replica.log().lastIndex() + 1);
         final long ingressNs = isMarked ? Stage.nowNs() : 0;
         final long result = replica.gate().propose(
-            command.clientId, command.buffer, command.offset, command.length);
+            command.clientId, entryTypeOf(command.kind), command.buffer, command.offset, command.length);
         if (isMarked && result > 0)
         {
             Stage.begin(result, ingressNs);
         }
         return result >= 0 ? null : refusalOf(result);
+    }
+
+    /** The gate refuses the result for an unknown kind as malformed. */
+    private static int entryTypeOf(final int kind)
+    {
+        return kind >= 0 && kind < ENTRY_TYPES.length ? ENTRY_TYPES[kind] : EntryType.NO_OP;
     }
 
     private ReplyCode refusalOf(final long result)
@@ -183,7 +200,17 @@ public final class ClientService implements ClientHandler
     @Override
     public ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
     {
-        final long result = replica.gate().open(clientId, identity);
+        return answerTo(replica.gate().open(clientId, identity));
+    }
+
+    @Override
+    public ConnectCode onOpenSender(final long clientId, final ClientIdentity identity, final SenderClaim claim)
+    {
+        return answerTo(replica.gate().open(clientId, identity, claim));
+    }
+
+    private ConnectCode answerTo(final long result)
+    {
         if (result >= 0)
         {
             return null;
@@ -195,6 +222,11 @@ public final class ClientService implements ClientHandler
             case NOT_LEADER -> ConnectCode.REDIRECT;
             // A full disk may have room later.
             case BACK_PRESSURED, STORAGE_FULL -> SESSION_LATER;
+            case MALFORMED ->
+            {
+                refusedCount++;
+                yield null;
+            }
             default -> throw new IllegalStateException("no session is refused as " + Refusal.of(result));
         };
     }
@@ -240,16 +272,7 @@ public final class ClientService implements ClientHandler
     public KeptReply keptReply(final long clientId, final long sequence)
     {
         final SessionState session = replica.sessions().ofClient(clientId);
-        if (null == session || !session.hasReply(sequence))
-        {
-            return null;
-        }
-        kept.index = session.replyIndex(sequence);
-        kept.token = session.replyToken(sequence);
-        kept.buffer = session.replyBuffer();
-        kept.offset = session.replyOffset(sequence);
-        kept.length = session.replyLength(sequence);
-        return kept;
+        return null == session || !session.hasReply(sequence) ? null : kept.of(session, sequence);
     }
 
     @Override
@@ -263,6 +286,13 @@ public final class ClientService implements ClientHandler
     {
         final long clientId = request.clientId;
         final long correlationId = request.correlationId;
+        if (AdminOperation.LIST_SENDERS == request.operation)
+        {
+            final boolean isCurrent = replica.gate().isDeciding();
+            frontend.get().adminReply(clientId, correlationId, isCurrent ? AdminCode.DONE : AdminCode.NOT_LEADER,
+                isCurrent ? SenderList.after(request.member, replica) : "");
+            return;
+        }
         admin.ask(request.operation, request.targetId, request.member, (code, text) ->
             frontend.get().adminReply(clientId, correlationId, code, text));
     }

@@ -10,6 +10,7 @@ import io.ukehi.codecs.client.ConnectDecoder;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.KeepAliveDecoder;
 import io.ukehi.codecs.client.MessageHeaderDecoder;
+import io.ukehi.codecs.client.OpenSenderDecoder;
 import io.ukehi.codecs.client.OpenSessionDecoder;
 import io.ukehi.codecs.client.QueryDecoder;
 import io.ukehi.codecs.client.SourceKind;
@@ -18,6 +19,7 @@ import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.internal.aeron.DropReason;
 import io.ukehi.internal.aeron.Envelope;
 import io.ukehi.internal.connection.MessageAssembler;
+import io.ukehi.internal.statemachine.SenderClaim;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
@@ -61,6 +63,7 @@ public final class ClientAdapter
     private final QueryDecoder query = new QueryDecoder();
     private final SubscribeDecoder subscribe = new SubscribeDecoder();
     private final ConfirmDecoder confirm = new ConfirmDecoder();
+    private final OpenSenderDecoder openSender = new OpenSenderDecoder();
     private final StatusRequestDecoder statusRequest = new StatusRequestDecoder();
     /** The commands of the present message that are not read yet. */
     private int commandsOffset;
@@ -139,6 +142,7 @@ public final class ClientAdapter
         final int payloadLength = buffer.getInt(commandsOffset, MessageHeaderDecoder.BYTE_ORDER);
         record.wrap(buffer, commandsOffset, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
         request.correlationId = record.sequence();
+        request.kind = record.kindRaw();
         request.payload(buffer, commandsOffset + PAYLOAD_OFFSET, payloadLength);
         commandsOffset += PAYLOAD_OFFSET + BitUtil.align(payloadLength, Long.BYTES);
         return true;
@@ -160,6 +164,7 @@ public final class ClientAdapter
             case CloseDecoder.TEMPLATE_ID -> CloseDecoder.BLOCK_LENGTH;
             case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH;
             case OpenSessionDecoder.TEMPLATE_ID -> OpenSessionDecoder.BLOCK_LENGTH;
+            case OpenSenderDecoder.TEMPLATE_ID -> OpenSenderDecoder.BLOCK_LENGTH;
             case StatusRequestDecoder.TEMPLATE_ID -> StatusRequestDecoder.BLOCK_LENGTH;
             default -> Envelope.UNKNOWN;
         };
@@ -192,6 +197,10 @@ public final class ClientAdapter
             {
                 return decodeAdminRequest(buffer, blockOffset, restOffset, restLength);
             }
+            case OpenSenderDecoder.TEMPLATE_ID ->
+            {
+                return decodeOpenSender(buffer, blockOffset, restOffset, restLength);
+            }
             case ConnectDecoder.TEMPLATE_ID ->
             {
                 connect.wrap(buffer, blockOffset, blockLength, version);
@@ -220,13 +229,7 @@ public final class ClientAdapter
                 }
                 return fault;
             }
-            case ConfirmDecoder.TEMPLATE_ID ->
-            {
-                confirm.wrap(buffer, blockOffset, blockLength, version);
-                request.type = ClientRequest.Type.CONFIRM;
-                request.sessionId = confirm.sessionId();
-                request.correlationId = confirm.firstUnanswered();
-            }
+            case ConfirmDecoder.TEMPLATE_ID -> decodeConfirm(buffer, blockOffset);
             case OpenSessionDecoder.TEMPLATE_ID -> request.type = ClientRequest.Type.OPEN_SESSION;
             case CloseDecoder.TEMPLATE_ID -> request.type = ClientRequest.Type.CLOSE;
             default -> request.type = ClientRequest.Type.KEEP_ALIVE;
@@ -249,6 +252,31 @@ public final class ClientAdapter
         request.maxLagNs = query.maxLagNs();
         request.version = envelope.version();
         request.payload(buffer, restOffset, restLength);
+        return null;
+    }
+
+    private void decodeConfirm(final DirectBuffer buffer, final int blockOffset)
+    {
+        confirm.wrap(buffer, blockOffset, envelope.blockLength(), envelope.version());
+        request.type = ClientRequest.Type.CONFIRM;
+        request.sessionId = confirm.sessionId();
+        request.correlationId = confirm.firstUnanswered();
+    }
+
+    private DropReason decodeOpenSender(
+        final DirectBuffer buffer, final int blockOffset, final int restOffset, final int restLength)
+    {
+        final DropReason fault = textFault(buffer, restOffset, restLength, SenderClaim.MAX_LENGTH);
+        if (null != fault)
+        {
+            return DropReason.TOO_SHORT == fault ? fault : DropReason.MALFORMED;
+        }
+        openSender.wrap(buffer, blockOffset, envelope.blockLength(), envelope.version());
+        final String[] texts = buffer.getStringAscii(restOffset, MessageHeaderDecoder.BYTE_ORDER).split(" ", 2);
+        request.type = ClientRequest.Type.OPEN_SENDER;
+        request.correlationId = openSender.firstWanted();
+        request.claim = new SenderClaim(
+            texts[0], texts.length > 1 ? texts[1] : "", openSender.holderId(), openSender.expectedHolderId());
         return null;
     }
 

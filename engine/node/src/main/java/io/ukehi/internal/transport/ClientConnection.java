@@ -32,6 +32,8 @@ final class ClientConnection
     boolean isKeptWaiting;
     /** The command for which the member had no room; those before it in its message were taken. 0 for none. */
     long waitingSequence;
+    /** The first kept reply that the client has asked for together with a sender's name. */
+    long firstWanted = Long.MAX_VALUE;
 
     /** Whether the member has left the client's last message in its stream. */
     boolean isHeld;

@@ -165,12 +165,12 @@ final class ClientConnections implements AutoCloseable
         }
     }
 
-    /** The longest command has changed; tells connected clients. */
-    void onCommandLength()
+    /** The longest accepted command has changed, or whether keys and names are taken. */
+    void onAcceptedCommands()
     {
         for (int i = 0; i < all.size(); i++)
         {
-            // Only a ConnectReply has the length. A client takes no leader from a repeated one, so a Redirect follows.
+            // Only a ConnectReply says that. A client takes no leader from a repeated one, so a Redirect follows.
             all.get(i).outbox.owe(ClientOutbox.CONNECT_REPLY | ClientOutbox.REDIRECT);
             markBusy(all.get(i));
         }

@@ -183,8 +183,9 @@ final class ClientDispatcher implements MessageAssembler.Receiver
         final Role needed = switch (request.type)
         {
             case CONNECT, STATUS, QUERY, SUBSCRIBE, KEEP_ALIVE, CLOSE -> Role.READ;
-            case OPEN_SESSION, COMMAND, CONFIRM -> Role.WRITE;
-            case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ? Role.READ : Role.ADMIN;
+            case OPEN_SESSION, OPEN_SENDER, COMMAND, CONFIRM -> Role.WRITE;
+            case ADMIN -> AdminOperation.LIST_MEMBERS == request.operation ||
+                AdminOperation.LIST_SENDERS == request.operation ? Role.READ : Role.ADMIN;
         };
         if (caller.may(needed))
         {
@@ -214,19 +215,9 @@ final class ClientDispatcher implements MessageAssembler.Receiver
             }
             case ADMIN -> to.onAdmin(request);
             case SUBSCRIBE -> to.onSubscribe(request);
-            case OPEN_SESSION ->
+            case OPEN_SESSION, OPEN_SENDER ->
             {
-                // While plain is allowed there may be older members, whose sessions would differ by the name.
-                final ConnectCode code = to.onOpenSession(
-                    request.clientId, null == caller || security.isPlainAllowed() ? null : caller.identity());
-                if (ClientHandler.SESSION_LATER == code)
-                {
-                    return false;
-                }
-                if (null != code)
-                {
-                    frontend.sessionOpened(request.clientId, 0, 0, code, 0);
-                }
+                return onOpen(client, to, request);
             }
             case CLOSE ->
             {
@@ -240,6 +231,27 @@ final class ClientDispatcher implements MessageAssembler.Receiver
             }
         }
         return true;
+    }
+
+    private boolean onOpen(final ClientConnection client, final ClientHandler to, final ClientRequest request)
+    {
+        // While plain is allowed there may be older members, whose sessions would differ by the name.
+        final ClientIdentity identity = null == caller || security.isPlainAllowed() ? null : caller.identity();
+        final ConnectCode code;
+        if (ClientRequest.Type.OPEN_SENDER == request.type)
+        {
+            client.firstWanted = request.correlationId;
+            code = to.onOpenSender(request.clientId, identity, request.claim);
+        }
+        else
+        {
+            code = to.onOpenSession(request.clientId, identity);
+        }
+        if (null != code && ClientHandler.SESSION_LATER != code)
+        {
+            frontend.sessionOpened(request.clientId, 0, 0, code, 0);
+        }
+        return ClientHandler.SESSION_LATER != code;
     }
 
     private boolean onQuery(final ClientConnection client, final ClientHandler to, final ClientRequest query)

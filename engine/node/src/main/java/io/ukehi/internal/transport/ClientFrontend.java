@@ -1,16 +1,19 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.AdminCode;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.connection.MessageAssembler;
 import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.statemachine.QueryFailure;
+import io.ukehi.internal.statemachine.SessionState;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -116,7 +119,8 @@ public final class ClientFrontend implements AutoCloseable
      * @param token         fencing token of the command; 0 if it was rejected.
      * @param buffer        with the state machine's reply; ignored if the length is 0.
      * @param offset        of the answer in bytes.
-     * @param length        of the answer in bytes, no more than {@link ClientFrontendConfig#maxReplyLength}.
+     * @param length        of the answer in bytes, no more than {@link ClientFrontendConfig#maxReplyLength} and a
+     *                      sender's number.
      * @return false if there is no such client.
      */
     public boolean reply(
@@ -129,9 +133,9 @@ public final class ClientFrontend implements AutoCloseable
         final int offset,
         final int length)
     {
-        checkLength(length);
+        checkLength(Math.max(0, length - SessionState.NUMBER_LENGTH));
         final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
-        if (null != client && (ReplyCode.COMMITTED == code || client.isNews(correlationId, code)))
+        if (null != client && (KeptReply.isKept(code) || client.isNews(correlationId, code)))
         {
             client.outbox.reply(correlationId, code, index, token, buffer, offset, length);
             connections.markBusy(client);
@@ -228,6 +232,21 @@ public final class ClientFrontend implements AutoCloseable
         if (null != client)
         {
             client.outbox.sessionOpened(with -> with.sessionOpened(clientId, sessionId, window, code, timeoutNs));
+            connections.markBusy(client);
+        }
+    }
+
+    /** Answers a client's request for a sender's name. The kept replies that the client has asked for follow. */
+    public void senderOpened(final long clientId, final SenderAnswer answer)
+    {
+        final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
+        if (null != client)
+        {
+            client.outbox.sessionOpened(with -> with.senderOpened(clientId, answer));
+            if (SenderCode.OK == answer.code())
+            {
+                client.outbox.oweReplies(Math.max(client.firstWanted, answer.firstKept()), answer.lastSequence());
+            }
             connections.markBusy(client);
         }
     }
@@ -391,7 +410,17 @@ public final class ClientFrontend implements AutoCloseable
         {
             dispatcher.maxCommandLength = length;
             encoder.maxCommandLength = length;
-            connections.onCommandLength();
+            connections.onAcceptedCommands();
+        }
+    }
+
+    /** Sets whether the cluster takes request keys and named senders. Tells every client if that has changed. */
+    public void keysAndNames(final Availability availability)
+    {
+        if (availability != encoder.keysAndNames)
+        {
+            encoder.keysAndNames = availability;
+            connections.onAcceptedCommands();
         }
     }
 

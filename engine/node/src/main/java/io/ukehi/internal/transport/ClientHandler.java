@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.StatusReplyEncoder;
+import io.ukehi.internal.statemachine.SenderClaim;
 import io.ukehi.statemachine.ClientIdentity;
 import org.agrona.DirectBuffer;
 
@@ -68,6 +69,15 @@ public interface ClientHandler
     default ConnectCode onOpenSession(final long clientId, final ClientIdentity identity)
     {
         return null;
+    }
+
+    /**
+     * As {@link #onOpenSession}, for a session that takes a sender's name. If the request is accepted, the answer goes
+     * through {@link ClientFrontend#senderOpened}, unless there is no room for a session.
+     */
+    default ConnectCode onOpenSender(final long clientId, final ClientIdentity identity, final SenderClaim claim)
+    {
+        return onOpenSession(clientId, identity);
     }
 
     /** Who has opened the session of a client; null if it has none, or had no certificate. */

@@ -2,6 +2,7 @@ package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminReplyEncoder;
+import io.ukehi.codecs.client.Availability;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectReplyEncoder;
@@ -14,11 +15,13 @@ import io.ukehi.codecs.client.RedirectEncoder;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyEncoder;
 import io.ukehi.codecs.client.ReplyRecordEncoder;
+import io.ukehi.codecs.client.SenderOpenedEncoder;
 import io.ukehi.codecs.client.SessionOpenedEncoder;
 import io.ukehi.codecs.client.StatusReplyEncoder;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.statemachine.SessionState;
 import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -37,12 +40,12 @@ public final class ClientMessageEncoder
     /** Bytes of a Reply before its first record. */
     public static final int REPLY_HEAD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ReplyEncoder.BLOCK_LENGTH;
 
-    /** Length of a message with a single reply, without the state machine's bytes. */
+    /** Length of a message with a single reply and a sender's number, without the state machine's bytes. */
     public static final int MAX_OVERHEAD_LENGTH =
-        REPLY_HEAD_LENGTH + ReplyRecordEncoder.BLOCK_LENGTH + Long.BYTES;
+        REPLY_HEAD_LENGTH + ReplyRecordEncoder.BLOCK_LENGTH + SessionState.NUMBER_LENGTH + Long.BYTES;
 
     /** Longest text in an answer to an operator, and longest list of members, which has at most 30 entries. */
-    static final int MAX_TEXT_LENGTH = 15 * 1024;
+    public static final int MAX_TEXT_LENGTH = 15 * 1024;
 
     private static final int MAX_LENGTH = 16 * 1024;
 
@@ -58,6 +61,7 @@ public final class ClientMessageEncoder
     private final StreamDataEncoder streamData = new StreamDataEncoder();
     private final RedirectEncoder redirect = new RedirectEncoder();
     private final SessionOpenedEncoder sessionOpened = new SessionOpenedEncoder();
+    private final SenderOpenedEncoder senderOpened = new SenderOpenedEncoder();
     private final KeepAliveEncoder keepAlive = new KeepAliveEncoder();
     private final CloseEncoder close = new CloseEncoder();
     private final StatusReplyEncoder statusReply = new StatusReplyEncoder();
@@ -77,6 +81,8 @@ public final class ClientMessageEncoder
 
     /** Number of members that this node has heard from another cluster. */
     int foreignMembers;
+    /** Whether the cluster takes request keys and named senders. */
+    Availability keysAndNames = Availability.PENDING;
 
     /** @param maxCommandLength in bytes, for ConnectReply. */
     public ClientMessageEncoder(
@@ -124,7 +130,8 @@ public final class ClientMessageEncoder
             .identity(identity)
             .groupCount(groupCount)
             .foreignMembers(foreignMembers)
-            .takesParts((short)1);
+            .takesParts((short)1)
+            .keysAndNames(keysAndNames);
         return sealed(ConnectReplyEncoder.BLOCK_LENGTH);
     }
 
@@ -283,6 +290,24 @@ public final class ClientMessageEncoder
             .timeoutNs(timeoutNs)
             .code(code);
         return sealed(SessionOpenedEncoder.BLOCK_LENGTH);
+    }
+
+    /** Encodes a SenderOpened; returns the message's length. */
+    public int senderOpened(final long clientId, final SenderAnswer answer)
+    {
+        senderOpened.wrapAndApplyHeader(buffer, 0, header)
+            .clientId(clientId)
+            .index(answer.index())
+            .holderId(answer.holderId())
+            .sessionId(answer.sessionId())
+            .timeoutNs(answer.timeoutNs())
+            .lastNumber(answer.lastNumber())
+            .firstKept(answer.firstKept())
+            .lastSequence(answer.lastSequence())
+            .window(answer.window())
+            .code(answer.code())
+            .description(answer.holder());
+        return sealedTo(senderOpened.limit());
     }
 
     /** Encodes a KeepAlive; returns the message's length. */

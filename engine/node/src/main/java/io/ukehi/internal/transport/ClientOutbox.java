@@ -133,14 +133,14 @@ final class ClientOutbox
         final int offset,
         final int length)
     {
-        if (ReplyCode.COMMITTED == code && isLongMessageReply && sequence == longMessageId && sender.isSendingLong())
+        if (KeptReply.isKept(code) && isLongMessageReply && sequence == longMessageId && sender.isSendingLong())
         {
             // The client has sent its command again, because this very reply takes long to arrive.
             return;
         }
         if (backlog.owesReplies() || !gather(sequence, code, index, token, payload, offset, length))
         {
-            if (ReplyCode.COMMITTED == code)
+            if (KeptReply.isKept(code))
             {
                 backlog.owe(sequence);
             }
@@ -249,6 +249,16 @@ final class ClientOutbox
         backlog.sessionOpened = send(message) ? null : message;
     }
 
+    /** Sends the kept replies of a range of commands, as soon as there is room. */
+    void oweReplies(final long first, final long last)
+    {
+        if (first <= last)
+        {
+            backlog.owe(first);
+            backlog.owe(last);
+        }
+    }
+
     /** @param message encodes an AdminReply, and returns its length. */
     void adminReply(final ToIntFunction<ClientMessageEncoder> message)
     {
@@ -332,7 +342,7 @@ final class ClientOutbox
             // A reply is gone if the client has had it from another leader, or its session has ended.
             final KeptReply kept = handler.keptReply(clientId, backlog.firstReply);
             if (null != kept && !gather(
-                backlog.firstReply, ReplyCode.COMMITTED, kept.index, kept.token, kept.buffer, kept.offset, kept.length))
+                backlog.firstReply, kept.code, kept.index, kept.token, kept.buffer, kept.offset, kept.length))
             {
                 return;
             }

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.internal.statemachine.SenderClaim;
 import org.agrona.DirectBuffer;
 
 /**
@@ -23,7 +24,7 @@ public final class ClientRequest
         /**
          * {@link #correlationId}, which is the command's number in its session, and the payload of the log entry in
          * {@link #buffer}: the session's id, the command's number, the first unanswered number and the
-         * user's bytes.
+         * bytes that its {@link #kind} calls for.
          */
         COMMAND,
 
@@ -44,6 +45,8 @@ public final class ClientRequest
 
         /** {@link #sessionId}, and in {@link #correlationId} the lowest number whose reply the client lacks. */
         CONFIRM,
+        /** A session for a {@link #claim}, and the first wanted reply in {@link #correlationId}. */
+        OPEN_SENDER,
         /** A session. */
         OPEN_SESSION,
 
@@ -59,6 +62,10 @@ public final class ClientRequest
     public long clientId;
     public long correlationId;
     public long sessionId;
+    /** The value of a CommandKind, which this node may not know. */
+    public int kind;
+    /** Not checked. */
+    public SenderClaim claim;
     public DirectBuffer buffer;
     public int offset;
     public int length;

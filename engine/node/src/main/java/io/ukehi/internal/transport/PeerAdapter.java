@@ -447,7 +447,8 @@ public final class PeerAdapter implements FragmentHandler
             (envelope.version() > MIN_VERSION &&
                 (introduction.stateCapacity() < 0 || introduction.maxCommandLength() < 0 ||
                     introduction.rulesVersion() < 0)) ||
-            (hasHeapCapacities() && (introduction.timerCapacity() < 0 || introduction.replyCapacity() < 0)))
+            (hasHeapCapacities() && (introduction.timerCapacity() < 0 || introduction.replyCapacity() < 0 ||
+                introduction.keyCapacity() < 0 || introduction.keyRetentionNs() < 0)))
         {
             return DropReason.MALFORMED;
         }
@@ -496,5 +497,7 @@ public final class PeerAdapter implements FragmentHandler
         said.isDiskSlow = hasLog && Flag.YES.value() == introduction.isDiskSlowRaw();
         said.timerCapacity = hasHeapCapacities() ? introduction.timerCapacity() : 0;
         said.replyCapacity = hasHeapCapacities() ? introduction.replyCapacity() : 0;
+        said.keyCapacity = hasHeapCapacities() ? introduction.keyCapacity() : 0;
+        said.keyRetentionNs = hasHeapCapacities() ? introduction.keyRetentionNs() : 0;
     }
 }

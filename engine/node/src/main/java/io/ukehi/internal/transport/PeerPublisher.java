@@ -248,7 +248,9 @@ public final class PeerPublisher implements PeerSender
             .isLogShort(flag(of.isLogShort))
             .isDiskSlow(flag(of.isDiskSlow))
             .timerCapacity(of.timerCapacity)
-            .replyCapacity(of.replyCapacity);
+            .replyCapacity(of.replyCapacity)
+            .keyCapacity(of.keyCapacity)
+            .keyRetentionNs(of.keyRetentionNs);
         final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         seal.seal(buffer, 0, length, of.address, 0, addressLength);
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);

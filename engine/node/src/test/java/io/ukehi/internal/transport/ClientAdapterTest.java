@@ -56,6 +56,7 @@ class ClientAdapterTest
                 case SUBSCRIBE -> "subscribe" + ids + " " + request.source + " " + request.position + " " +
                     request.credit;
                 case OPEN_SESSION -> "open session" + id;
+                case OPEN_SENDER -> "open sender" + ids + " " + request.claim;
                 case CONFIRM -> "confirm" + ids + " " + request.sessionId;
                 case CLOSE -> "close" + id;
                 case KEEP_ALIVE -> "keep alive" + id;

@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.AdminRequestEncoder;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.CommandEncoder;
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectEncoder;
 import io.ukehi.codecs.client.Consistency;
@@ -129,7 +130,7 @@ final class ClientMessages
         {
             new CommandRecordEncoder().wrap(buffer, at)
                 .length(3 * Long.BYTES + commands[i].length)
-                .reserved(0)
+                .kind(CommandKind.PLAIN)
                 .sessionId(SESSION_ID)
                 .sequence(firstCorrelationId + i)
                 .firstUnanswered(1);

@@ -1,10 +1,10 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.backup.BackupFile;
-import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.Terms;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.settings.NodeAddress;
@@ -44,7 +44,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
      * The number of terms that a restore skips. The old cluster had elections after the backup, and its fencing tokens
      * begin with their terms. The tokens of the new cluster must be higher, so that a protected resource accepts them.
      */
-    static final long SKIPPED_TERMS = RaftConfig.SKIPPED_TERMS;
+    static final long SKIPPED_TERMS = Terms.SKIPPED;
 
     /** The members create segments of their own lengths. */
     private static final int SEGMENT_LENGTH = 2 * 1024 * 1024;

@@ -1,0 +1,35 @@
+package io.ukehi.internal.os;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Describes the running process for people. */
+public final class ThisProcess
+{
+    private static final int MAX_NAME_LENGTH = 64;
+
+    private ThisProcess()
+    {
+    }
+
+    /** Its id and its host, in at most 64 printable ASCII characters. Asks no name server, which could take long. */
+    public static String name()
+    {
+        final String name = "process " + ProcessHandle.current().pid() + host().replaceAll("[^ -~]", "?");
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    }
+
+    private static String host()
+    {
+        try
+        {
+            return " on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        }
+        catch (final IOException ignore)
+        {
+            // Only Linux has that file.
+            return "";
+        }
+    }
+}

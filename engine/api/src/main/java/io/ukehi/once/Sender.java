@@ -1,0 +1,37 @@
+package io.ukehi.once;
+
+import java.util.List;
+
+/** What a client knows about the name that it holds. Any thread may call these methods. */
+public interface Sender
+{
+    /** Greatest length of a name in characters. */
+    int MAX_NAME_LENGTH = 64;
+
+    /** What a name may consist of, for messages. */
+    String NAME_RULE = "1 to " + MAX_NAME_LENGTH + " ASCII letters, digits or characters of . _ - : / @";
+
+    /** Whether a text may be a sender's name. */
+    static boolean isName(final String text)
+    {
+        return !text.isEmpty() && text.length() <= MAX_NAME_LENGTH &&
+            text.chars().allMatch(c -> c < 128 && Character.isLetterOrDigit(c) || "._-:/@".indexOf(c) >= 0);
+    }
+
+    /** The name. */
+    String name();
+
+    /**
+     * The highest number that is known to be applied for this name; 0 if there is none. Before this client's first
+     * numbered command the value is final, because no command of an earlier holder can be applied any more. Afterwards
+     * it rises with the replies.
+     */
+    long lastApplied();
+
+    /**
+     * The newest replies to the numbered commands of earlier holders, oldest first. They include every reply that no
+     * holder has received and handled, and may include others. The cluster keeps them until this client's first
+     * command, so handle them before you send that.
+     */
+    List<NumberedReply> newestReplies();
+}

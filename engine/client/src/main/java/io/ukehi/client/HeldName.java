@@ -1,0 +1,207 @@
+package io.ukehi.client;
+
+import io.ukehi.codecs.client.ReplyRecordDecoder;
+import io.ukehi.codecs.client.SenderCode;
+import io.ukehi.codecs.client.SenderOpenedDecoder;
+import io.ukehi.internal.client.Member;
+import io.ukehi.internal.client.RequestPublisher;
+import io.ukehi.once.NumberedReply;
+import io.ukehi.once.Sender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.DirectBuffer;
+
+/**
+ * A client's claim to a sender's name.
+ * <p>
+ * The client takes the name only from a holder that it names. So it first learns who holds the name, and a late copy of
+ * its request can take nothing from a successor. Once it has had the name, it names only itself: it keeps the name from
+ * one session to the next, and finds out if another process has taken it meanwhile.
+ * <p>
+ * Owned by the thread that uses the client, except for the methods of {@link Sender}.
+ */
+final class HeldName implements Sender
+{
+    private static final String AGAIN = ": connect again, and continue after the last applied number";
+
+    private final String name;
+    private final long holderId;
+    private long expectedHolderId;
+    /** The latest session in which this client has had the name; 0 before the first. */
+    private long sessionId;
+    private final AtomicLong lastApplied = new AtomicLong();
+    private volatile List<NumberedReply> newestReplies = List.of();
+    private final List<NumberedReply> inherited = new ArrayList<>();
+    /** The sequence numbers of the kept replies of earlier holders that have not come yet. */
+    private long nextInherited = 1;
+    private long lastInherited;
+    /** Why this client will never have the name; null while it may. */
+    private String loss;
+    private String successor;
+
+    HeldName(final String name, final long holderId)
+    {
+        this.name = name;
+        this.holderId = holderId;
+    }
+
+    @Override
+    public String name()
+    {
+        return name;
+    }
+
+    @Override
+    public long lastApplied()
+    {
+        return lastApplied.get();
+    }
+
+    @Override
+    public List<NumberedReply> newestReplies()
+    {
+        return newestReplies;
+    }
+
+    /** Whether this client has had the name. */
+    boolean wasTaken()
+    {
+        return 0 != sessionId;
+    }
+
+    /** Whether replies of earlier holders are still to come. */
+    boolean isInheriting()
+    {
+        return nextInherited <= lastInherited;
+    }
+
+    /** Whether the program may use it. */
+    boolean isReady()
+    {
+        return wasTaken() && !isInheriting() && !isLost();
+    }
+
+    boolean isLost()
+    {
+        return null != loss;
+    }
+
+    /** Why the name is lost. */
+    SenderException exception()
+    {
+        return new SenderException("this client " + (wasTaken() ? "has lost" : "cannot take") + " the sender's name '" +
+            name + "', because " + loss, successor);
+    }
+
+    void ask(final RequestPublisher requests, final Member leader)
+    {
+        requests.openSender(
+            leader, name, holderId, expectedHolderId, !wasTaken() || isInheriting() ? nextInherited : Long.MAX_VALUE);
+    }
+
+    /** The leader has given this client's session the name. */
+    void onTaken(final SenderOpenedDecoder opened)
+    {
+        if (!wasTaken())
+        {
+            lastApplied.set(opened.lastNumber());
+            nextInherited = opened.firstKept();
+            lastInherited = opened.lastSequence();
+            expectedHolderId = holderId;
+        }
+        sessionId = opened.sessionId();
+    }
+
+    /** The leader has refused the name. Returns whether the client should ask again at once. */
+    boolean onRefused(final SenderOpenedDecoder opened)
+    {
+        final short code = opened.codeRaw();
+        final boolean isHeld = SenderCode.HELD.value() == code;
+        if (opened.index() < sessionId)
+        {
+            // The answer is older than this client's last session, or comes from a former leader.
+            return false;
+        }
+        if (!wasTaken() && (isHeld || SenderCode.NO_SUCH_NAME.value() == code))
+        {
+            expectedHolderId = opened.holderId();
+            return true;
+        }
+
+        final String holder = opened.description();
+        final boolean isForbidden = SenderCode.FORBIDDEN.value() == code;
+        successor = isHeld || isForbidden && wasTaken() ? holder : null;
+        loss = null != successor ? holder + " has taken it" :
+            isForbidden ? "it belongs to " + holder + ": use that certificate's name, or remove the sender" :
+            SenderCode.TOO_MANY.value() == code ?
+            "the cluster has no room for another name: remove unused ones with \"ukehi senders\"" :
+            SenderCode.NO_SUCH_NAME.value() == code ? "an operator has removed it" :
+            "the leader has answered with a code of a later version: upgrade this client";
+        return false;
+    }
+
+    void onUnsupported()
+    {
+        loss = Explanations.OLDER_MEMBER;
+    }
+
+    void onOtherCluster()
+    {
+        expectedHolderId = 0;
+        if (wasTaken())
+        {
+            lose("another cluster has replaced this client's own, and may lack commands that were applied" + AGAIN);
+        }
+    }
+
+    void onShutOut()
+    {
+        lose("the cluster's state machine has closed its session" + AGAIN);
+    }
+
+    void onGivenUp()
+    {
+        lose("its commands got no reply for a session timeout" + AGAIN);
+    }
+
+    private void lose(final String reason)
+    {
+        loss = isLost() ? loss : reason;
+    }
+
+    /**
+     * Takes a kept reply of an earlier holder. They come in order, and the next request asks again for lost ones.
+     *
+     * @param number that the sender has given the command if it was applied; otherwise 0.
+     */
+    void onInherited(
+        final ReplyRecordDecoder reply, final long number, final DirectBuffer buffer, final int offset,
+        final int length)
+    {
+        if (reply.sequence() != nextInherited)
+        {
+            return;
+        }
+        nextInherited++;
+        if (number > 0)
+        {
+            inherited.add(
+                new NumberedReply(number, reply.index(), reply.token(), AsyncCalls.copy(buffer, offset, length)));
+        }
+        if (!isInheriting())
+        {
+            newestReplies = List.copyOf(inherited);
+            inherited.clear();
+        }
+    }
+
+    /** @param number of a command that was applied; 0 if it has none. */
+    void onApplied(final long number)
+    {
+        if (number > lastApplied.getPlain())
+        {
+            lastApplied.setRelease(number);
+        }
+    }
+}

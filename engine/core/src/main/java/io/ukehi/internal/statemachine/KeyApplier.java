@@ -1,0 +1,107 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.codecs.entry.SettleEntryDecoder;
+import io.ukehi.internal.checksum.XxHash64;
+import io.ukehi.internal.raft.EntryCursor;
+
+/**
+ * Applies the entries with request keys. The session has taken the entry as its next one, and keeps the verdict:
+ * <pre>
+ *   the table has                     a command                            a request to settle
+ *   the key, applied                  REPEATED; KEY_REUSED if it differs   REPEATED
+ *   the key, barred                   the verdict of the bar               the verdict of the bar
+ *   neither the key nor room for it   KEYS_FULL                            KEYS_FULL
+ *   room                              APPLIED                              bars it: KEY_BARRED or KEY_FORGOTTEN
+ * </pre>
+ */
+final class KeyApplier
+{
+    private final Keys keys;
+    private final EntryCursor cursor;
+    private final AppliedState state;
+    private final SettleEntryDecoder settle = new SettleEntryDecoder();
+
+    KeyApplier(final Keys keys, final EntryCursor cursor, final AppliedState state)
+    {
+        this.keys = keys;
+        this.cursor = cursor;
+        this.state = state;
+    }
+
+    /** Returns whether the state machine has got the command, which begins after so many bytes of the payload. */
+    boolean applyCommand(final SessionState session, final int headLength)
+    {
+        final int offset = cursor.payloadOffset() + headLength;
+        final int length = cursor.payloadLength() - headLength;
+        final long commandHash = XxHash64.hash(cursor.buffer(), offset, length, 0);
+        final KeyTable table = keys.table();
+        final long record = find(session, CommandLayout.KEY_OFFSET, headLength);
+        if (KeyTable.NONE != record)
+        {
+            if (Verdict.APPLIED == table.verdict(record) && commandHash != table.commandHash(record))
+            {
+                session.keepRefusal(Verdict.KEY_REUSED, 0);
+            }
+            else
+            {
+                repeat(session, record);
+            }
+            return false;
+        }
+        if (!keys.makeRoom(cursor.clusterTimeNs(), false))
+        {
+            session.keepRefusal(Verdict.KEYS_FULL, 0);
+            return false;
+        }
+
+        state.applyCommand(session, 0, offset, length);
+        table.add(cursor, Verdict.APPLIED, commandHash, state.reply.content, state.reply.length());
+        return true;
+    }
+
+    void settle(final SessionState session)
+    {
+        final long nowNs = cursor.clusterTimeNs();
+        final long record = find(session, CommandLayout.SETTLED_KEY_OFFSET, cursor.payloadLength());
+        if (KeyTable.NONE != record)
+        {
+            repeat(session, record);
+        }
+        else if (keys.makeRoom(nowNs, true))
+        {
+            settle.wrap(cursor.buffer(), cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH,
+                SettleEntryDecoder.BLOCK_LENGTH, SettleEntryDecoder.SCHEMA_VERSION);
+            final Verdict verdict = keys.mayHaveLost(nowNs, settle.firstSentNs(), settle.ageNs()) ?
+                Verdict.KEY_FORGOTTEN : Verdict.KEY_BARRED;
+            keys.table().add(cursor, verdict, 0, state.reply.content, 0);
+            session.keepRefusal(verdict, 0);
+        }
+        else
+        {
+            session.keepRefusal(Verdict.KEYS_FULL, 0);
+        }
+    }
+
+    /** Looks for the key between two offsets of the payload. */
+    private long find(final SessionState session, final int keyOffset, final int keyEnd)
+    {
+        keys.forget(cursor.clusterTimeNs(), Keys.FORGOTTEN_BY_KEY);
+        return keys.table().find(
+            cursor.buffer(), cursor.payloadOffset() + keyOffset, keyEnd - keyOffset, session.ownerName());
+    }
+
+    private void repeat(final SessionState session, final long record)
+    {
+        final KeyTable table = keys.table();
+        if (Verdict.APPLIED == table.verdict(record))
+        {
+            final int offset =
+                session.keep(Verdict.REPEATED, table.index(record), table.token(record), 0, table.replyLength(record));
+            table.copyReply(record, session.replies.buffer(), offset);
+        }
+        else
+        {
+            session.keepRefusal(table.verdict(record), 0);
+        }
+    }
+}

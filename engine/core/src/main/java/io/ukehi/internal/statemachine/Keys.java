@@ -1,0 +1,214 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.raft.Terms;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The request keys: replicated state beside the state machine's, which depends on log entries alone. This class decides
+ * when there is room for a key, when a key is forgotten, and what the absence of a key proves.
+ * <p>
+ * <b>Room.</b> A command with a new key is applied only while the table is below fifteen sixteenths of its limit. The
+ * rest is for barring keys, so that requests can still be settled when new ones are refused. The length of a reply is
+ * known only afterwards, so the table may exceed either mark by one record, for which each member has planned.
+ * <p>
+ * <b>Forgetting.</b> Entries with keys and keep-alives forget a few keys each, and only keys whose retention has ended.
+ * Other entries do no work here.
+ * <p>
+ * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest key that
+ * was forgotten, or before a restore or a recovery of the quorum. Both of these skip many terms.
+ * <p>
+ * Duty-cycle thread.
+ */
+public final class Keys
+{
+    /** Keys that a keep-alive forgets at most, in a fraction of a millisecond. */
+    static final int FORGOTTEN_BY_KEEP_ALIVE = 16 * 1024;
+    /** So a table that gets as many keys as before shrinks if it is behind. */
+    static final int FORGOTTEN_BY_KEY = 2;
+
+    /** Clocks may be off by so much, or by a quarter of the retention if that is less. */
+    private static final long MAX_CLOCK_ERROR_NS = TimeUnit.SECONDS.toNanos(30);
+    /** In place of {@link #lostNs}, until the first leader after a recovery of the quorum tells the time. */
+    private static final long LOST_UNTIL_NEXT_TERM = Long.MAX_VALUE;
+
+    /** Null before the first key. */
+    private KeyTable table;
+    private long seed;
+    private KeyTerms terms = KeyTerms.NONE;
+    /** Cluster time of the newest key that was forgotten; 0 if none was. */
+    long forgottenNs;
+    /** Cluster time at which the cluster went on after it may have lost entries; 0 if it never has. */
+    long lostNs;
+    /** Not replicated. */
+    long refusedCount;
+
+    Keys()
+    {
+    }
+
+    /** Most native memory that the table takes under a limit, in bytes. A snapshot holds keys that are forgotten. */
+    public static long memoryLength(final long limit, final int maxReplyLength)
+    {
+        return 2 * (limit + maxReplyLength) + limit / 4;
+    }
+
+    /** Sets this member's secret for the index, before the first key. */
+    public void seed(final long secret)
+    {
+        seed = secret;
+    }
+
+    KeyTable table()
+    {
+        table = null == table ? new KeyTable(seed) : table;
+        return table;
+    }
+
+    /** What the members have agreed on. Without terms, the cluster takes neither keys nor names. */
+    public KeyTerms terms()
+    {
+        return terms;
+    }
+
+    /** Puts the terms of an entry or a snapshot in force. */
+    void agree(final KeyTerms agreed)
+    {
+        terms = agreed.areSet() ? agreed : terms;
+    }
+
+    /**
+     * The members agree on terms for the first time. If their state comes from a backup, it may be from before an
+     * upgrade, after which keys were applied and lost.
+     */
+    void onFirstTerms(final long term, final long nowNs)
+    {
+        lostNs = term >= Terms.SKIPPED ? nowNs : 0;
+    }
+
+    /** The first entry of a term is applied. */
+    void onNewTerm(final long termsSkipped, final long nowNs)
+    {
+        if (terms.areSet() && (termsSkipped >= Terms.SKIPPED || LOST_UNTIL_NEXT_TERM == lostNs))
+        {
+            // The entry that a recovery appends has the time of the entry before it.
+            lostNs = Terms.SKIPPED == termsSkipped ? LOST_UNTIL_NEXT_TERM : nowNs;
+        }
+    }
+
+    /** Whether the retention of the oldest key has ended. */
+    public boolean hasExpired(final long nowNs)
+    {
+        return count() > 0 && nowNs - table.timeNs(table.oldest()) > terms.retentionNs();
+    }
+
+    /** Forgets up to a number of expired keys. */
+    void forget(final long nowNs, final int maxCount)
+    {
+        for (int i = 0; i < maxCount && hasExpired(nowNs); i++)
+        {
+            forgottenNs = table.timeNs(table.oldest());
+            table.dropOldest();
+        }
+    }
+
+    /** Forgets expired keys until there is room for a new key. Returns whether there is. */
+    boolean makeRoom(final long nowNs, final boolean isBar)
+    {
+        final long limit = isBar ? terms.limit() : limitOfCommands();
+        // After the limit was lowered, it may take several entries to get below it.
+        for (int i = 0; i < FORGOTTEN_BY_KEEP_ALIVE && usedBytes() >= limit && hasExpired(nowNs); i++)
+        {
+            forget(nowNs, 1);
+        }
+        refusedCount += usedBytes() < limit ? 0 : 1;
+        return usedBytes() < limit;
+    }
+
+    /**
+     * Whether a key that is not in the table may have been applied all the same.
+     *
+     * @param firstSentNs by the client's clock; 0 if the client only knows that it was within the retention.
+     * @param ageNs       how long before its request that was.
+     */
+    boolean mayHaveLost(final long nowNs, final long firstSentNs, final long ageNs)
+    {
+        if (0 == firstSentNs)
+        {
+            return 0 != lostNs && nowNs - lostNs <= terms.retentionNs();
+        }
+        // The first estimate is late if cluster time is behind the client's clock, the second if the request was slow.
+        final long sentNs = Math.max(0, Math.min(firstSentNs, nowNs - Math.max(0, ageNs)));
+        final long completeSinceNs = Math.max(forgottenNs, lostNs);
+        return 0 != completeSinceNs &&
+            sentNs - Math.min(MAX_CLOCK_ERROR_NS, terms.retentionNs() / 4) <= completeSinceNs;
+    }
+
+    /** Number of keys, barred ones included. */
+    public long count()
+    {
+        return null == table ? 0 : table.count();
+    }
+
+    /** Bytes that count against the limit. */
+    public long usedBytes()
+    {
+        return null == table ? 0 : table.usedBytes();
+    }
+
+    /** Bytes of the keys in a snapshot. */
+    public long encodedLength()
+    {
+        return usedBytes() - count() * KeyIndex.BYTES_PER_KEY;
+    }
+
+    /** From so many used bytes on, commands with new keys are refused. */
+    public long limitOfCommands()
+    {
+        return terms.limit() - terms.limit() / 16;
+    }
+
+    /** Bytes of native memory that the table takes now. */
+    public long memoryBytes()
+    {
+        return null == table ? 0 : table.memory.length();
+    }
+
+    /** New keys that were refused for want of room in the entries that this member has applied since its start. */
+    public long refusedCount()
+    {
+        return refusedCount;
+    }
+
+    /** A number that is equal for equal tables; 0 if keys were never used. */
+    public long digest()
+    {
+        return (null == table ? 0 : table.digest()) + SessionState.mix(SessionState.mix(0, forgottenNs), lostNs);
+    }
+
+    /** Freezes the keys for a snapshot. Returns null if there is nothing to write. */
+    public SnapshotTask freeze()
+    {
+        return 0 == count() && 0 == forgottenNs && 0 == lostNs ? null : new KeySnapshot.Frozen(this);
+    }
+
+    /** Drops all keys, and returns what loads those of a snapshot. */
+    public SnapshotLoader load(final int maxReplyLength)
+    {
+        clear();
+        return new KeySnapshot.Loader(this, maxReplyLength);
+    }
+
+    /** Drops all keys, and frees their memory. */
+    void clear()
+    {
+        forgottenNs = 0;
+        lostNs = 0;
+        if (null != table)
+        {
+            table.clear();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.ukehi.internal.statemachine;
+
+import io.ukehi.internal.os.NativeBlocks;
+import java.util.ArrayDeque;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * A queue of bytes in pages of native memory. Each byte has a position, which is never used again. A range may cross
+ * pages, so no memory is lost however long the records are. Duty-cycle thread.
+ */
+final class PagedQueue
+{
+    private static final int PAGE_BITS = 16;
+    private static final int PAGE_LENGTH = 1 << PAGE_BITS;
+    /** A queue that is as long as before needs no new pages. */
+    private static final int MAX_SPARES = 16;
+
+    private final NativeBlocks memory;
+    private final ArrayDeque<UnsafeBuffer> spares = new ArrayDeque<>();
+    /** A ring, by the number of the page. */
+    private UnsafeBuffer[] pages = new UnsafeBuffer[2];
+    private long firstPage;
+    private long endPage;
+    private long end;
+
+    PagedQueue(final NativeBlocks memory)
+    {
+        this.memory = memory;
+    }
+
+    /** The position after the last byte. */
+    long end()
+    {
+        return end;
+    }
+
+    /** Adds bytes with undefined content, and returns the position of the first. */
+    long extend(final int length)
+    {
+        while (endPage << PAGE_BITS < end + length)
+        {
+            addPage();
+        }
+        end += length;
+        return end - length;
+    }
+
+    private void addPage()
+    {
+        if (endPage - firstPage == pages.length)
+        {
+            final UnsafeBuffer[] more = new UnsafeBuffer[2 * pages.length];
+            for (long number = firstPage; number < endPage; number++)
+            {
+                more[(int)number & more.length - 1] = pages[(int)number & pages.length - 1];
+            }
+            pages = more;
+        }
+        UnsafeBuffer page = spares.poll();
+        if (null == page)
+        {
+            page = new UnsafeBuffer(0, 0);
+            memory.allocate(page, PAGE_LENGTH);
+        }
+        pages[(int)endPage++ & pages.length - 1] = page;
+    }
+
+    /** Gives up the pages that end at or before a position. */
+    void releaseBefore(final long position)
+    {
+        for (; firstPage < position >>> PAGE_BITS; firstPage++)
+        {
+            final int slot = (int)firstPage & pages.length - 1;
+            if (spares.size() < MAX_SPARES)
+            {
+                spares.push(pages[slot]);
+            }
+            else
+            {
+                memory.free(pages[slot]);
+            }
+            pages[slot] = null;
+        }
+    }
+
+    /** Drops all bytes, and frees all memory. */
+    void clear()
+    {
+        end = endPage << PAGE_BITS;
+        releaseBefore(end);
+        spares.forEach(memory::free);
+        spares.clear();
+    }
+
+    /** The position must be a multiple of 8. */
+    long getLong(final long position)
+    {
+        return page(position).getLong(offset(position), LITTLE_ENDIAN);
+    }
+
+    /** The position must be a multiple of 8. */
+    void putLong(final long position, final long value)
+    {
+        page(position).putLong(offset(position), value, LITTLE_ENDIAN);
+    }
+
+    void getBytes(final long position, final MutableDirectBuffer target, final int targetOffset, final int length)
+    {
+        for (int done = 0; done < length;)
+        {
+            final long at = position + done;
+            final int part = Math.min(length - done, PAGE_LENGTH - offset(at));
+            target.putBytes(targetOffset + done, page(at), offset(at), part);
+            done += part;
+        }
+    }
+
+    void putBytes(final long position, final DirectBuffer source, final int sourceOffset, final int length)
+    {
+        for (int done = 0; done < length;)
+        {
+            final long at = position + done;
+            final int part = Math.min(length - done, PAGE_LENGTH - offset(at));
+            page(at).putBytes(offset(at), source, sourceOffset + done, part);
+            done += part;
+        }
+    }
+
+    private UnsafeBuffer page(final long position)
+    {
+        return pages[(int)(position >>> PAGE_BITS) & pages.length - 1];
+    }
+
+    private static int offset(final long position)
+    {
+        return (int)position & PAGE_LENGTH - 1;
+    }
+}

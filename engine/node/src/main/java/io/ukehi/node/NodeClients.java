@@ -1,0 +1,108 @@
+package io.ukehi.node;
+
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
+import io.ukehi.internal.client.ContextAccess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The clients that a node has opened for its program. They are guests of the node's media driver: they reach this
+ * member by IPC, and the others through the driver's sockets and with its security. Any thread.
+ */
+final class NodeClients implements AutoCloseable
+{
+    private final NodeContext context;
+    private final Supplier<String> members;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final List<AsyncClient> clients = new ArrayList<>();
+    private AsyncClient shared;
+    private boolean isClosed;
+
+    /** @param members where clients reach the members that the node knows. */
+    NodeClients(final NodeContext context, final Supplier<String> members)
+    {
+        this.context = context;
+        this.members = members;
+    }
+
+    /** The client with default settings. If the program has closed it, this opens another. */
+    AsyncClient shared()
+    {
+        lock.lock();
+        try
+        {
+            shared = null == shared || shared.isClosed() ? open(new ClientContext()) : shared;
+            return shared;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    AsyncClient open(final ClientContext settings)
+    {
+        lock.lock();
+        try
+        {
+            if (isClosed)
+            {
+                throw new IllegalStateException("the node is closed");
+            }
+            clients.removeIf(AsyncClient::isClosed);
+            clients.add(AsyncClient.open(connected(settings)));
+            return clients.getLast();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** Also overrides what properties and the environment say for other clients of the process. */
+    private ClientContext connected(final ClientContext settings)
+    {
+        if (!ContextAccess.hasIdleStrategy.test(settings))
+        {
+            settings.idleStrategy(new IdleByAge());
+        }
+        return settings
+            .endpoints(endpoints())
+            .tellsEndpointCount(false)
+            .clusterId(context.clusterId())
+            .clusterIdentity("")
+            .groups(context.groups())
+            .groupId(context.groupId())
+            .aeron(null)
+            .aeronDirectoryName(context.aeronDirectoryName())
+            .embeddedDriver(false)
+            .useDriverInvoker(false)
+            .securityDirectoryName("");
+    }
+
+    /** The client learns later changes from the members. */
+    private String endpoints()
+    {
+        final String own = context.memberId() + "=";
+        return Stream.concat(
+            Stream.of(own + "ipc"),
+            Stream.of(members.get().split(",")).filter(member -> !member.isEmpty() && !member.startsWith(own)))
+            .collect(Collectors.joining(","));
+    }
+
+    /** Each client waits some seconds for its calls in flight, so all are closed at the same time. */
+    @Override
+    public void close()
+    {
+        lock.lock();
+        isClosed = true;
+        lock.unlock();
+        clients.forEach(client -> ContextAccess.beginClose.accept(client));
+        clients.forEach(AsyncClient::close);
+    }
+}

@@ -1,0 +1,181 @@
+package io.ukehi.node;
+
+import io.ukehi.Await;
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.CommandRejectedException;
+import io.ukehi.client.CommandReply;
+import io.ukehi.client.KeyBarredException;
+import io.ukehi.client.KeyReusedException;
+import io.ukehi.client.SenderException;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.client.UkehiClientException;
+import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.once.KeyedReply;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Sender;
+import io.ukehi.once.Settlement;
+import io.ukehi.raft.AdminOutcome;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.StateMachine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Request keys, named senders and a node's own client, on three nodes in this process. */
+class KeysAndNamesTest
+{
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path directory;
+    private TestCluster cluster;
+
+    /** Replies with the number of commands that it has applied. */
+    private static final class Counting implements StateMachine
+    {
+        private long count;
+
+        @Override
+        public void onCommand(
+            final CommandHeader header, final DirectBuffer buffer, final int offset, final int length,
+            final Reply reply)
+        {
+            final byte[] bytes = bytes(++count + ":" + buffer.getStringWithoutLengthUtf8(offset, length));
+            reply.put(new UnsafeBuffer(bytes), 0, bytes.length);
+        }
+    }
+
+    @BeforeEach
+    void prepare() throws IOException
+    {
+        cluster = new TestCluster(directory, 3).settings(context -> context.stateMachine(new Counting()));
+    }
+
+    @AfterEach
+    void close()
+    {
+        cluster.close();
+        assertEquals(List.of(), cluster.errors());
+    }
+
+    private static byte[] bytes(final String text)
+    {
+        return text.getBytes(UTF_8);
+    }
+
+    private static String text(final byte[] bytes)
+    {
+        return new String(bytes, UTF_8);
+    }
+
+    private static <T extends Throwable> T failure(final Class<T> type, final CompletableFuture<?> future)
+    {
+        return assertInstanceOf(type, assertThrows(CompletionException.class, future::join).getCause());
+    }
+
+    private ClientContext remote()
+    {
+        return new ClientContext().embeddedDriver(true)
+            .endpoints(cluster.members().replaceAll(":\\d+(:\\d+)", "$1"));
+    }
+
+    @Test
+    void shouldApplyAKeyOnceFromAnyMemberAndSettleIt()
+    {
+        // The first call is made before there is a leader, or a majority.
+        final RequestKey key = RequestKey.of("order-1");
+        final CompletableFuture<KeyedReply> early = cluster.start(1).client().submit(key, bytes("buy"), TIMEOUT);
+        failure(ClientTimeoutException.class, cluster.node(1).client().submit(bytes("late"), Duration.ofMillis(50)));
+        final AsyncClient second = cluster.start(2).client();
+        final AsyncClient third = cluster.start(3).client();
+
+        final KeyedReply first = early.join();
+        final KeyedReply again = second.submit(key, bytes("buy")).join();
+        assertEquals("1:buy false", text(first.reply()) + " " + first.isRepeated());
+        assertEquals("1:buy true", text(again.reply()) + " " + again.isRepeated());
+        assertEquals(List.of(first.index(), first.fencingToken()), List.of(again.index(), again.fencingToken()));
+        failure(KeyReusedException.class, third.submit(key, bytes("sell")));
+        assertEquals("1:buy", text(assertInstanceOf(Settlement.Applied.class, third.settle(key).join()).reply()));
+
+        final RequestKey lost = RequestKey.of("order-2");
+        assertEquals(new Settlement.NeverApplied(), third.settle(lost, Instant.now()).join());
+        failure(KeyBarredException.class, second.submit(lost, bytes("buy")));
+        assertEquals("2:plain", text(second.submit(bytes("plain")).join().reply()));
+
+        cluster.stop(3);
+        assertTrue(third.isClosed());
+        assertThrows(IllegalStateException.class, () -> cluster.node(3).client());
+    }
+
+    @Test
+    void shouldLetASuccessorContinueAndShutOutItsPredecessor()
+    {
+        cluster.start().awaitLeader();
+        try (UkehiClient old = UkehiClient.connect(remote().sender("gateway-7")))
+        {
+            assertEquals(0, old.sender().lastApplied());
+            old.request(10, bytes("a"));
+            old.request(20, bytes("b"));
+            assertEquals(ReplyCode.REJECTED_NUMBER_USED,
+                assertThrows(CommandRejectedException.class, () -> old.request(20, bytes("c"))).code());
+            old.request(25, bytes("d"));
+
+            final AsyncClient next = cluster.node(2).client(new ClientContext().sender("gateway-7"));
+            final Sender sender = next.sender().join();
+            assertEquals(25, sender.lastApplied());
+            assertEquals(List.of("25 3:d"),
+                sender.newestReplies().stream().map(reply -> reply.number() + " " + text(reply.reply())).toList());
+
+            assertThrows(UkehiClientException.class, () -> old.request(26, bytes("old")));
+            final SenderException loss = assertThrows(SenderException.class, () -> old.request(27, bytes("old")));
+            assertTrue(loss.successor().startsWith("process " + ProcessHandle.current().pid()), loss.getMessage());
+
+            assertEquals("4:new", text(next.submit(26, bytes("new")).join().reply()));
+            assertEquals(26, sender.lastApplied());
+            assertTrue(old.senders(TIMEOUT).getFirst().isInUse());
+        }
+    }
+
+    @Test
+    void shouldLeaveNoGapAndRemoveANameOnlyWhenItIsUnused()
+    {
+        final AsyncClient named = cluster.start(1).client(new ClientContext().sender("link"));
+        failure(ClientTimeoutException.class, named.submit(1, bytes("a"), Duration.ofMillis(20)));
+        final CompletableFuture<CommandReply> after = named.submit(2, bytes("b"));
+        cluster.start(2);
+        cluster.start(3);
+        assertEquals(ReplyCode.REJECTED_OUT_OF_ORDER, failure(CommandRejectedException.class, after).code());
+        named.submit(1, bytes("a"));
+        assertEquals("2:b", text(named.submit(2, bytes("b")).join().reply()));
+
+        try (UkehiClient operator = UkehiClient.connect(remote()))
+        {
+            assertEquals(AdminOutcome.BUSY, operator.removeSender("link").outcome());
+            named.close();
+            Await.await(() -> !operator.senders(TIMEOUT).getFirst().isInUse());
+            assertEquals(2, operator.senders(TIMEOUT).getFirst().lastApplied());
+            assertEquals(AdminOutcome.DONE, operator.removeSender("link").outcome());
+            assertEquals(List.of(), operator.senders(TIMEOUT));
+            assertEquals(AdminOutcome.NO_SUCH_MEMBER, operator.removeSender("link").outcome());
+        }
+    }
+}
