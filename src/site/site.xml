@@ -25,6 +25,7 @@
             <item name="Test your state machine" href="test-your-machine.html"/>
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>
+            <item name="Exactly once" href="exactly-once.html"/>
             <item name="Embedding" href="embedding.html"/>
             <item name="Read models" href="read-models.html"/>
             <item name="Fencing" href="fencing.html"/>

@@ -91,6 +91,19 @@ groups:
         annotations:
           summary: "The store of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
           runbook: monitoring.md#alerts
+      - alert: UkehiKeysNearlyFull
+        expr: ukehi_keys_used_bytes / (ukehi_keys_limit_bytes > 0) > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The table of request keys of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
+          runbook: monitoring.md#alerts
+      - alert: UkehiSenderUnused
+        expr: ukehi_senders_idle_seconds > 7 * 86400
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} keeps a sender's name that nobody has used for a week"
+          runbook: monitoring.md#alerts
       - alert: UkehiDiskNearlyFull
         expr: ukehi_disk_free_bytes / ukehi_disk_size_bytes < 0.1
         for: 5m

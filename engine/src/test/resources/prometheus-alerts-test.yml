@@ -84,6 +84,21 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="UkehiStoreNearlyFull", instance="a"}', value: 1}
+  - name: one table of keys is nearly full, another member has not agreed on keys, and a sender is gone
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_keys_used_bytes{job="pods", instance="a"}', values: 81x40}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="a"}', values: 100x40}
+      - {series: 'ukehi_senders_idle_seconds{job="pods", instance="a"}', values: 86400x40}
+      - {series: 'ukehi_keys_used_bytes{job="pods", instance="b"}', values: 0x40}
+      - {series: 'ukehi_keys_limit_bytes{job="pods", instance="b"}', values: 0x40}
+      - {series: 'ukehi_senders_idle_seconds{job="pods", instance="b"}', values: 700000x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiKeysNearlyFull", instance="a"}', value: 1}
+          - {labels: '{alertname="UkehiSenderUnused", instance="b"}', value: 1}
   - name: one member reads its log, another is not upgraded yet, and a learner is behind
     interval: 15s
     input_series:

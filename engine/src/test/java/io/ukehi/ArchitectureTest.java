@@ -121,11 +121,11 @@ class ArchitectureTest
             "internal.statemachine internal.replica internal.transport internal.timing codecs.client', 'agrona'",
         "internal.http,         'codecs.client internal.tcp internal.timing', 'httpserver prometheus'",
         "node,                  'fencing log raft statemachine client internal codecs', 'agrona aeron'",
-        "kv,                    'statemachine client push raft codecs.client', 'agrona'",
+        "kv,                    'statemachine client once push raft codecs.client', 'agrona'",
         "bridge,                'client push raft statemachine codecs.client internal', 'agrona aeron'",
         "check,                 '', 'agrona'",
         "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
-        "internal.cli.kv,       'client codecs.client kv push raft statemachine tap internal.cli.common " +
+        "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.http', 'agrona picocli json'",
         "internal.cli.offline,  'fencing log internal', 'agrona picocli'",
         "internal.cli.load,     'client codecs.client kv raft statemachine tap internal', 'agrona histogram json " +

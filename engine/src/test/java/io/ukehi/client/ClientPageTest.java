@@ -78,4 +78,10 @@ class ClientPageTest
     {
         assertEquals(1, PagePrograms.compile(page, directory));
     }
+
+    @Test
+    void shouldShowSamplesForKeysAndNamesThatCompile(@TempDir final Path directory) throws IOException
+    {
+        assertEquals(2, PagePrograms.compile(Files.readString(PAGE.resolveSibling("exactly-once.md")), directory));
+    }
 }

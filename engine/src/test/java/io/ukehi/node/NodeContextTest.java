@@ -338,7 +338,7 @@ class NodeContextTest
             case "idleStrategy" -> "idleStrategyName";
             case "electionTimeoutMin", "electionTimeoutMax", "heartbeatInterval", "sessionTimeout", "readLeaseMargin",
                 "bootstrapTimeout", "demotionTimeout", "repairTimeout", "slowDiskThreshold", "slowDiskTimeout",
-                "snapshotInterval", "forcePause", "witnessTimeout" ->
+                "snapshotInterval", "forcePause", "witnessTimeout", "keysRetention" ->
                 name + "Ns";
             default -> name.toString();
         };

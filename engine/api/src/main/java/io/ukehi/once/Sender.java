@@ -31,7 +31,8 @@ public interface Sender
     /**
      * The newest replies to the numbered commands of earlier holders, oldest first. They include every reply that no
      * holder has received and handled, and may include others. The cluster keeps them until this client's first
-     * command, so handle them before you send that.
+     * command, so handle them before you send that. A holder that has reported a command as unknown, and is polled on,
+     * drops the reply when it comes.
      */
     List<NumberedReply> newestReplies();
 }

@@ -180,7 +180,7 @@ final class AsyncCalls
     /** Any thread: a command has found no room. */
     void onNotAdmitted(final Command<?> command)
     {
-        numbered.onNotAdmitted(command);
+        numbered.onNotSent(command);
     }
 
     boolean isEmpty()
@@ -265,7 +265,7 @@ final class AsyncCalls
         else if (call instanceof Command<?> command)
         {
             // The session goes on sending it, and holds back reads until its fate is final.
-            core.listeners.forget(command.id);
+            core.listeners.forgetEarly(command.id);
             sent.remove(command.id);
             end(command, null,
                 new OutcomeUnknownException(command.id, "no reply" + Explanations.within(command.timeoutNs)));
@@ -291,19 +291,26 @@ final class AsyncCalls
     /** Makes a query wait for a command, unless the command is null or committed. */
     private void place(final Query query, final Command<?> before)
     {
-        if (null != before && null != before.future)
-        {
-            before.waitingQueries.add(query);
-        }
-        else if (null != before && !before.isCommitted && !sent.isEmpty())
-        {
-            // A command that has failed says nothing about those before it.
-            sent.lastEntry().getValue().waitingQueries.add(query);
-        }
-        else
+        final Command<?> awaited = null == before || before.isCommitted ? null :
+            null != before.future ? before : lastOpenBefore(before);
+        if (null == awaited)
         {
             ready.add(query);
         }
+        else
+        {
+            awaited.waitingQueries.add(query);
+        }
+    }
+
+    /** A command that has failed says nothing about those before it. Returns null if all of them have ended. */
+    private Command<?> lastOpenBefore(final Command<?> failed)
+    {
+        if (!unsent.isEmpty() && unsent.getFirst().serial < failed.serial)
+        {
+            return unsent.reversed().stream().filter(other -> other.serial < failed.serial).findFirst().orElseThrow();
+        }
+        return sent.isEmpty() ? null : sent.lastEntry().getValue();
     }
 
     /** Returns false if the command must be offered again, before the commands after it. */
@@ -318,9 +325,10 @@ final class AsyncCalls
         {
             return end(command, null, Explanations.turnedAway());
         }
-        if (!core.session.isNameLost() && numbered.wouldLeaveGap(command))
+        final UkehiClientException gap = core.session.isNameLost() ? null : numbered.gapBefore(command);
+        if (null != gap)
         {
-            return end(command, null, numbered.gap(command));
+            return end(command, null, gap);
         }
         if (command.hasOwnTimeout && nowNs - command.deadlineNs >= 0)
         {

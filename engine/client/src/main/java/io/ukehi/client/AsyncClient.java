@@ -111,13 +111,13 @@ public final class AsyncClient implements AutoCloseable
     /**
      * Opens a client and returns at once. Calls wait for a leader until their timeouts. The client opens its session
      * with its first command, or at once if it has a sender's name. If there is no media driver, the client closes, and
-     * its calls fail with that cause.
+     * its calls fail with that cause. No call times out while the client looks up names or waits for its media driver.
      *
      * @throws ClientConfigurationException if settings are wrong.
      */
     public static AsyncClient open(final ClientContext ctx)
     {
-        final AsyncClient client = new AsyncClient(null, ctx.conclude());
+        final AsyncClient client = new AsyncClient(null, ctx.copy().conclude());
         client.thread.start();
         return client;
     }
@@ -188,8 +188,8 @@ public final class AsyncClient implements AutoCloseable
     /**
      * As {@link #submit(byte[])}, for a command that the client's sender numbers. Submit the numbers in rising order.
      * If a command fails without being sent, or is cancelled, the client refuses higher numbers until the program
-     * submits that number again, so that no gap arises by accident. The cluster keeps a reply for the next holder of
-     * the name until the callbacks that the future had at its completion have returned.
+     * has submitted all failed numbers again, so that no gap arises by accident. The cluster keeps a reply for the next
+     * holder of the name until the callbacks that the future had at its completion have returned.
      *
      * @return a future that completes or fails as {@link UkehiClient#request(long, byte[])} does.
      * @throws IllegalStateException if the settings have no {@link ClientContext#sender(String) name}.
@@ -436,10 +436,12 @@ public final class AsyncClient implements AutoCloseable
         return isClosed;
     }
 
-    private void beginClose()
+    /** Returns the thread that ends when the client is closed. */
+    private Thread beginClose()
     {
         refuseCalls();
         wake();
+        return thread;
     }
 
     /**

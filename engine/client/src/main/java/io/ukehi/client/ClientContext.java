@@ -54,6 +54,7 @@ public final class ClientContext
         ContextAccess.linkSettings = ctx -> ((ClientContext)ctx).linkSettings();
         ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
         ContextAccess.hasIdleStrategy = ctx -> ((ClientContext)ctx).hasIdleStrategy();
+        ContextAccess.copy = ctx -> ((ClientContext)ctx).copy();
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -593,6 +594,21 @@ public final class ClientContext
     private boolean hasIdleStrategy()
     {
         return defaultIdleStrategy != idleStrategy;
+    }
+
+    /** For a client that reads its settings later, on another thread. */
+    ClientContext copy()
+    {
+        final ClientContext copy = new ClientContext(Map.of());
+        copy.settings.copyFrom(settings);
+        copy.ports = ports;
+        copy.aeron = aeron;
+        copy.errorHandler = errorHandler;
+        copy.nanoClock = nanoClock;
+        copy.idleStrategy = hasIdleStrategy() ? idleStrategy : copy.idleStrategy;
+        copy.tellsEndpointCount = tellsEndpointCount;
+        copy.sender = sender;
+        return copy;
     }
 
     /**

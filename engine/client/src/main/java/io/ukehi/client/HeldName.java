@@ -160,9 +160,9 @@ final class HeldName implements Sender
         lose("the cluster's state machine has closed its session" + AGAIN);
     }
 
-    void onGivenUp()
+    void onReadOnly()
     {
-        lose("its commands got no reply for a session timeout" + AGAIN);
+        lose("the members no longer let it write: raise its role in their file roles");
     }
 
     private void lose(final String reason)

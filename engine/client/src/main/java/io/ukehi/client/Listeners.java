@@ -23,6 +23,8 @@ final class Listeners
     }
 
     private final LongHashSet forgotten = new LongHashSet();
+    /** Those of them whose callers have stopped waiting before the message timeout. */
+    private final LongHashSet forgottenEarly = new LongHashSet();
     private final ArrayDeque<Answer> keptAnswers = new ArrayDeque<>();
     private ReplyListener replyListener;
     private QueryListener queryListener;
@@ -81,6 +83,19 @@ final class Listeners
         forgotten.add(correlationId);
     }
 
+    /** As {@link #forget}, at a caller's own timeout, which is no reason to give up other callers' commands. */
+    void forgetEarly(final long correlationId)
+    {
+        forgotten.add(correlationId);
+        forgottenEarly.add(correlationId);
+    }
+
+    /** Whether a command is forgotten for another reason than a caller's own timeout. */
+    boolean hasGivenUp()
+    {
+        return forgotten.size() > forgottenEarly.size();
+    }
+
     /** Number of commands for which no listener is called. */
     int forgottenCount()
     {
@@ -90,6 +105,7 @@ final class Listeners
     /** Reports a command as unknown, unless that was done, although the session still waits for its reply. */
     void giveUp(final long correlationId)
     {
+        forgottenEarly.remove(correlationId);
         // The listener may read at once, so the command must count as forgotten before it is called.
         if (forgotten.add(correlationId))
         {
@@ -117,6 +133,10 @@ final class Listeners
         if (forgotten.isEmpty() || !forgotten.remove(correlationId))
         {
             tell(correlationId, outcome, code, index, token, buffer, offset, length);
+        }
+        else
+        {
+            forgottenEarly.remove(correlationId);
         }
     }
 

@@ -2,70 +2,66 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.ReplyCode;
 import java.util.ArrayDeque;
+import java.util.NavigableSet;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What an {@link AsyncClient} adds for the commands of a named sender. The program submits them ahead and learns their
  * outcomes later, on another thread. So the client keeps two promises for it: no command is sent after one that was not
  * sent, and no reply is confirmed before its callbacks have returned. Only the client's thread uses it, except
- * for {@link #onNotAdmitted}.
+ * for {@link #onNotSent}.
  */
 final class NumberedCalls
 {
+    /** A program that ignores the refusals must not fill the heap with them. */
+    private static final int MAX_MISSING = 256 * 1024;
+
     /** Commands that were sent, from the first one whose callbacks have not returned. */
     private final Queue<AsyncCalls.Command<?>> unhandled = new ArrayDeque<>();
+    /** The numbers of the commands that have failed without being sent, and were not sent since. */
+    private final NavigableSet<Long> missing = new ConcurrentSkipListSet<>();
+    private final AtomicInteger missingCount = new AtomicInteger();
+    private volatile boolean areTooManyMissing;
     /** The highest number that was sent. */
     private long lastSent;
-    /** The lowest number above that whose command has failed without being sent; 0 if there is none. */
-    private long missing;
-    /** The lowest number that has found no room and is not counted as missing yet; else {@link Long#MAX_VALUE}. */
-    private final AtomicLong notAdmitted = new AtomicLong(Long.MAX_VALUE);
 
     void onSent(final AsyncCalls.Command<?> command)
     {
-        final long number = command.head.number();
-        if (number > 0)
-        {
-            unhandled.add(command);
-            lastSent = Math.max(lastSent, number);
-            missing = lastSent >= missing ? 0 : missing;
-        }
-    }
-
-    void onNotSent(final AsyncCalls.Command<?> command)
-    {
-        onMissing(command.head.number());
-    }
-
-    /** Any thread, before it can submit the next command. */
-    void onNotAdmitted(final AsyncCalls.Command<?> command)
-    {
         if (command.head.number() > 0)
         {
-            notAdmitted.accumulateAndGet(command.head.number(), Math::min);
+            unhandled.add(command);
+            lastSent = Math.max(lastSent, command.head.number());
         }
     }
 
-    private void onMissing(final long number)
+    /** Any thread, before it can submit its next command. */
+    void onNotSent(final AsyncCalls.Command<?> command)
     {
-        missing = number > lastSent && (0 == missing || number < missing) ? number : missing;
-    }
-
-    /** Whether the cluster could never apply a missing command any more if it got this one. */
-    boolean wouldLeaveGap(final AsyncCalls.Command<?> command)
-    {
-        if (Long.MAX_VALUE != notAdmitted.get())
+        if (command.head.number() > 0 && !areTooManyMissing && missing.add(command.head.number()) &&
+            missingCount.incrementAndGet() >= MAX_MISSING)
         {
-            onMissing(notAdmitted.getAndSet(Long.MAX_VALUE));
+            areTooManyMissing = true;
         }
-        return 0 != missing && command.head.number() > missing;
     }
 
-    UkehiClientException gap(final AsyncCalls.Command<?> command)
+    /** Why a command must not be sent: after it, the cluster would refuse a missing one. Null if it may be. */
+    UkehiClientException gapBefore(final AsyncCalls.Command<?> command)
     {
-        return new CommandRejectedException(ReplyCode.REJECTED_OUT_OF_ORDER, "command " + command.head.number() +
-            " was not sent, because command " + missing + " has failed without being sent: submit that number again");
+        final long number = command.head.number();
+        while (!missing.isEmpty() && missing.first() <= lastSent)
+        {
+            missing.pollFirst();
+            missingCount.decrementAndGet();
+        }
+        if (0 == number || !areTooManyMissing && (missing.isEmpty() || missing.first() >= number))
+        {
+            return null;
+        }
+        return new CommandRejectedException(ReplyCode.REJECTED_OUT_OF_ORDER, "command " + number + " was not sent, " +
+            (areTooManyMissing ? "because too many commands have failed without being sent: open another client" :
+            "because command " + missing.first() + " has failed without being sent: submit both again, in order"));
     }
 
     /** Correlation id of the first command whose callbacks have not returned; 0 if there is none. */

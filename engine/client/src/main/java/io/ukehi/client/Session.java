@@ -296,7 +296,9 @@ final class Session
             stats.timeouts++;
             listeners.giveUp(baseId + sequence);
         }
-        if (!isGivenUp() && !isGone() && hasUnknown() && nowNs - answeredNs >= timeoutNs)
+        // A sender goes on, so that it leaves no gap, and learns whether it has a successor.
+        if (!isGivenUp() && !isGone() && listeners.hasGivenUp() && nowNs - answeredNs >= timeoutNs &&
+            (null == name || port.isReadOnly()))
         {
             disown();
             stats.sessionsLost++;
@@ -434,7 +436,10 @@ final class Session
             return 0;
         }
         gatheredLength = 0;
-        confirmations.onCommandSent(nowNs);
+        if (!window.isHolding())
+        {
+            confirmations.onCommandSent(nowNs);
+        }
         final long next = window.nextToSend();
         stats.resent += Math.max(0, Math.min(sentTo, next) - first);
         sentTo = Math.max(sentTo, next);
@@ -464,7 +469,8 @@ final class Session
                 return 0;
             }
             openDueNs = nowNs + backoffMaxNs;
-            return ask(nowNs);
+            ask(nowNs);
+            return 1;
         }
         // No reply can come to a command that is not completely sent yet.
         progressNs = leader.member().isSending() ? nowNs : progressNs;
@@ -474,21 +480,17 @@ final class Session
             window.rewind();
         }
         final int sent = flush(nowNs);
-        return leader.isFound() ?
-            sent + confirmations.doWork(leader.member(), id, window.firstUnconfirmed(), nowNs) : sent;
+        return leader.isFound() && !window.isHolding() ?
+            sent + confirmations.doWork(leader.member(), id, window.firstUnanswered(), nowNs) : sent;
     }
 
-    /** Asks the leader for a session, or whether the one that was closed is gone. Returns work done. */
-    private int ask(final long nowNs)
+    /** Asks the leader for a session, or whether the one that was closed is gone. */
+    private void ask(final long nowNs)
     {
         final Availability names = leader.member().keysAndNames;
         if (null == name || State.CLOSE_SENT == state)
         {
             requests.openSession(leader.member());
-        }
-        else if (Availability.AVAILABLE == names)
-        {
-            name.ask(requests, leader.member());
         }
         else if (Availability.OLDER_MEMBER == names && !name.wasTaken())
         {
@@ -496,11 +498,10 @@ final class Session
         }
         else
         {
-            // The leader says so as soon as the members have agreed.
-            openDueNs = nowNs;
-            return 0;
+            // A member that is alone begins its cluster, and so agrees on names, only when a client asks for a session.
+            name.ask(requests, leader.member());
+            openDueNs = Availability.AVAILABLE == names ? openDueNs : nowNs + backoffMinNs;
         }
-        return 1;
     }
 
     /** A Close has no answer, and ends the connection. The next request for a session shows whether it has worked. */
@@ -781,7 +782,7 @@ final class Session
         }
         else if (null != name && isGivenUp())
         {
-            name.onGivenUp();
+            name.onReadOnly();
         }
         if (null == name || name.isLost())
         {

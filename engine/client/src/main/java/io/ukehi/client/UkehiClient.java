@@ -453,7 +453,17 @@ public final class UkehiClient implements AutoCloseable
      */
     public KeyedReply request(final RequestKey key, final byte[] command)
     {
-        return calls.request(CommandHead.of(key), command).keyed();
+        return request(key, command, null);
+    }
+
+    /**
+     * As {@link #request(RequestKey, byte[])}, but other commands may be outstanding.
+     *
+     * @param others called for other commands that end meanwhile.
+     */
+    public KeyedReply request(final RequestKey key, final byte[] command, final ReplyListener others)
+    {
+        return calls.request(CommandHead.of(key), command, others).keyed();
     }
 
     /**

@@ -130,8 +130,14 @@ final class WaitingCalls
     /** Sends a command of any kind, and waits until the cluster has ended it. */
     Ended request(final CommandHead head, final byte[] command)
     {
+        return request(head, command, null);
+    }
+
+    /** @param listener for other commands that end meanwhile; null if none may be outstanding. */
+    Ended request(final CommandHead head, final byte[] command, final ReplyListener listener)
+    {
         final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        final int length = request(head, new UnsafeBuffer(command), 0, command.length, reply, null);
+        final int length = request(head, new UnsafeBuffer(command), 0, command.length, reply, listener);
         return new Ended(replyCode, replyIndex, replyToken, AsyncCalls.copy(reply, 0, length));
     }
 
@@ -139,7 +145,7 @@ final class WaitingCalls
     Sender awaitName(final long timeoutNs)
     {
         final HeldName name = core.session.name;
-        if (!name.isReady())
+        if (!name.isReady() && !name.isLost())
         {
             core.wantSession();
             awaitMembers(() -> name.isReady() || name.isLost() || core.transport.port.isReadOnly(), timeoutNs);

@@ -362,6 +362,13 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.LEARNER_DELAY_MS, admin.learnerDelayMs());
         counters.stage(NodeCounters.Kind.TIMER_COUNT, replica.timerCount());
         counters.stage(NodeCounters.Kind.TIMER_LIMIT, replica.timerLimit());
+        counters.stage(NodeCounters.Kind.KEY_COUNT, replica.keys().count());
+        counters.stage(NodeCounters.Kind.KEY_BYTES, replica.keys().usedBytes());
+        counters.stage(NodeCounters.Kind.KEY_LIMIT, replica.keys().limitOfCommands());
+        counters.stage(NodeCounters.Kind.KEY_REFUSED_COUNT, replica.keys().refusedCount());
+        counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
+        counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
+            TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
         counters.showStaged();
     }
 

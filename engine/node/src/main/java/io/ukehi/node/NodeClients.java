@@ -5,6 +5,8 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.internal.client.ContextAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
  */
 final class NodeClients implements AutoCloseable
 {
+    /** Longer than a client takes to close, unless its own thread waits for the node to close. */
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(8);
+
     private final NodeContext context;
     private final Supplier<String> members;
     private final ReentrantLock lock = new ReentrantLock();
@@ -55,7 +60,7 @@ final class NodeClients implements AutoCloseable
                 throw new IllegalStateException("the node is closed");
             }
             clients.removeIf(AsyncClient::isClosed);
-            clients.add(AsyncClient.open(connected(settings)));
+            clients.add(AsyncClient.open(connected((ClientContext)ContextAccess.copy.apply(settings))));
             return clients.getLast();
         }
         finally
@@ -102,7 +107,13 @@ final class NodeClients implements AutoCloseable
         lock.lock();
         isClosed = true;
         lock.unlock();
-        clients.forEach(client -> ContextAccess.beginClose.accept(client));
-        clients.forEach(AsyncClient::close);
+        final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
+        for (final Thread thread : clients.stream().map(client -> ContextAccess.beginClose.apply(client)).toList())
+        {
+            while (thread.isAlive() && deadlineNs - System.nanoTime() > 0)
+            {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            }
+        }
     }
 }

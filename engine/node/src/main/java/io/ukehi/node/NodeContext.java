@@ -625,7 +625,7 @@ public final class NodeContext
     /**
      * The bytes of request keys for which this member has memory. A key takes about 60 bytes beside its own bytes and
      * its reply. With 0, the limit is a sixteenth of the size of the group's heap, but the keys are not on the heap.
-     * The members agree on the lowest value.
+     * The members' limit begins as the lowest value. It rises when all have more, and falls when none has that much.
      */
     public NodeContext keysLimit(final long value)
     {
@@ -640,7 +640,10 @@ public final class NodeContext
     public static final String KEYS_RETENTION_PROP_NAME = "ukehi.keys.retention";
     static final Setting<Long> KEYS_RETENTION = ALL.time(KEYS_RETENTION_PROP_NAME, HOUR, SECOND, 366 * 24 * HOUR);
 
-    /** How long the cluster keeps a request key, in cluster time. The members agree on the lowest value. */
+    /**
+     * How long the cluster keeps a request key, in cluster time. The members agree on it as on their
+     * {@link #keysLimit(long)}. A new retention also applies to the keys that are there already.
+     */
     public NodeContext keysRetentionNs(final long value)
     {
         return set(KEYS_RETENTION, value);

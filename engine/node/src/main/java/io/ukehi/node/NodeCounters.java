@@ -139,7 +139,19 @@ public final class NodeCounters implements AutoCloseable
         TIMER_COUNT,
 
         /** Number of pending timers at which the members refuse a new one. */
-        TIMER_LIMIT;
+        TIMER_LIMIT,
+        /** Request keys that the member keeps, barred ones included. */
+        KEY_COUNT,
+        /** Bytes of those keys that count against the limit. */
+        KEY_BYTES,
+        /** Bytes of keys at which commands with new keys are refused; 0 until the members have agreed on keys. */
+        KEY_LIMIT,
+        /** Number of new keys that were refused for want of room, in the entries applied since the start. */
+        KEY_REFUSED_COUNT,
+        /** Names of senders. */
+        SENDER_COUNT,
+        /** Longest time in seconds for which a sender's name has had no session, up to the last applied entry. */
+        SENDER_IDLE_SECONDS;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -295,11 +307,29 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
+            case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->
+                addOfKeysAndSenders(kind, value, to);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {
                 // Added with labels, one for each reason.
             }
+        }
+    }
+
+    private static void addOfKeysAndSenders(final Kind kind, final long value, final Metrics to)
+    {
+        switch (kind)
+        {
+            case KEY_COUNT -> to.gauge("ukehi_keys", "Request keys that the member keeps", value);
+            case KEY_BYTES -> to.gauge("ukehi_keys_used_bytes", "Bytes of the request keys and their replies", value);
+            case KEY_LIMIT -> to.gauge("ukehi_keys_limit_bytes",
+                "Bytes at which commands with new request keys are refused; 0 until the members have agreed", value);
+            case KEY_REFUSED_COUNT -> to.counter(
+                "ukehi_keys_refused", "New request keys that were refused because the table was full", value);
+            case SENDER_COUNT -> to.gauge("ukehi_senders", "Names of senders", value);
+            default -> to.gauge(
+                "ukehi_senders_idle_seconds", "Longest time for which a sender's name has had no session", value);
         }
     }
 

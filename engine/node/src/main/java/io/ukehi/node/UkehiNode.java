@@ -126,7 +126,7 @@ public final class UkehiNode implements AutoCloseable
 
     /**
      * As {@link #client()}, but opens a further client with its own settings, such as a sender's name or timeouts. The
-     * node sets the endpoints, the cluster, the group, the media driver and the security in the context.
+     * client takes a copy of the context, with the node's endpoints, cluster, group, media driver and security.
      *
      * @throws io.ukehi.client.ClientConfigurationException if other settings are wrong.
      * @throws IllegalStateException                        if the node has stopped.

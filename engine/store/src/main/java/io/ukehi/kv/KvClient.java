@@ -1,21 +1,25 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ukehi.client.ReplyListener;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.once.RequestKey;
 import io.ukehi.push.Position;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A client of the key-value store with typed calls that wait for their result. Writes are commands in the replicated
@@ -49,6 +53,9 @@ public final class KvClient
     private Duration readTimeout = Duration.ZERO;
     /** Whether a call waits for its reply. The client may send its command at any time until then. */
     private boolean isWaiting;
+    /** During {@link #once}: the request key, and whether a command has taken it. */
+    private RequestKey requestKey;
+    private boolean isKeyTaken;
 
     /** Creates a store client on a client that has no other commands in flight during a call. */
     public KvClient(final UkehiClient client)
@@ -93,6 +100,36 @@ public final class KvClient
     {
         readTimeout = Duration.ofNanos(timeoutNs);
         return this;
+    }
+
+    /**
+     * Makes one write with a request key, so that the cluster applies it once, however often and by whichever process
+     * it is repeated. A repetition returns what the first write returned.
+     * <pre>{@code
+     * long version = store.once(RequestKey.of("order-17"), with -> with.put("orders/17", "paid"));
+     * }</pre>
+     *
+     * @param write calls one method of this client that writes, with the same arguments at each repetition.
+     * @return the result of that function.
+     * @throws IllegalStateException if the function writes a second time. That write is not sent.
+     * @see UkehiClient#request(RequestKey, byte[])
+     */
+    public synchronized <T> T once(final RequestKey key, final Function<KvClient, T> write)
+    {
+        if (null != requestKey)
+        {
+            throw new IllegalStateException("a write has one request key: do not call once within once");
+        }
+        requestKey = Objects.requireNonNull(key);
+        isKeyTaken = false;
+        try
+        {
+            return write.apply(this);
+        }
+        finally
+        {
+            requestKey = null;
+        }
     }
 
     /** Sets the value of a key; returns the version written. */
@@ -492,12 +529,25 @@ public final class KvClient
         isWaiting = true;
         try
         {
-            onReply(client.request(command, 0, length, replyBuffer, others));
+            onReply(null == requestKey ? client.request(command, 0, length, replyBuffer, others) : requestOnce(length));
         }
         finally
         {
             isWaiting = false;
         }
+    }
+
+    private int requestOnce(final int length)
+    {
+        if (isKeyTaken)
+        {
+            throw new IllegalStateException("a request key is for one write, and this is a second one: put several " +
+                "changes into one KvTransaction");
+        }
+        isKeyTaken = true;
+        final byte[] answer = client.request(requestKey, Arrays.copyOf(command.byteArray(), length), others).reply();
+        replyBuffer.putBytes(0, answer);
+        return answer.length;
     }
 
     private void query(final int length)

@@ -92,6 +92,15 @@ public final class Settings
         unreadable.remove(setting);
     }
 
+    /** Replaces all values by those of other settings with the same declarations. */
+    public void copyFrom(final Settings other)
+    {
+        values.clear();
+        values.putAll(other.values);
+        unreadable.clear();
+        unreadable.putAll(other.unreadable);
+    }
+
     /** Adds an error if an object is missing that only a program can give. */
     public static void checkGiven(final Object object, final String name, final List<String> problems)
     {

@@ -88,9 +88,15 @@ public final class CommandWindow
     }
 
     /** Lowest number whose reply the members must keep. */
-    public long firstUnconfirmed()
+    private long firstUnconfirmed()
     {
         return Math.min(heldFrom, ring.first());
+    }
+
+    /** Whether a reply has come that must not be confirmed yet. */
+    public boolean isHolding()
+    {
+        return heldFrom < ring.first();
     }
 
     /** Commands that have not ended. */

@@ -1,9 +1,9 @@
 package io.ukehi.internal.client;
 
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Lets other packages use internal parts of a {@code ClientContext} and an {@code AsyncClient}, which are no API. Each
@@ -17,8 +17,9 @@ public final class ContextAccess
     public static volatile BiConsumer<Object, ClientPort.Factory> ports;
     /** Whether the program has given a context an idle strategy. */
     public static volatile Predicate<Object> hasIdleStrategy;
-    /** Begins to close an {@code AsyncClient}, and does not wait. */
-    public static volatile Consumer<Object> beginClose;
+    /** Begins to close an {@code AsyncClient}, and returns the thread that ends when it is closed. */
+    public static volatile Function<Object, Thread> beginClose;
+    public static volatile UnaryOperator<Object> copy;
 
     private ContextAccess()
     {

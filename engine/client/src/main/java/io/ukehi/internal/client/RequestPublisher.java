@@ -189,7 +189,7 @@ public final class RequestPublisher
         send(to, openSession.wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
-    /** The parameters are the fields of an OpenSender. Only for a member that takes keys and names. */
+    /** The parameters are the fields of an OpenSender. A member of 0.3.0 or before drops it. */
     public void openSender(
         final Member to, final String name, final long holderId, final long expectedHolderId, final long firstWanted)
     {

@@ -386,6 +386,11 @@ final class ReplicaSnapshots
             final SnapshotManifest taken = store.newest();
             raft.digests().onTaken(taken.index(), digestOf(taken));
             applier.unapplied().forgetBefore(log.firstIndex());
+            if (!applier.keys().terms().areSet())
+            {
+                // Until the members have agreed on keys, an operator may still go back to such a release.
+                applier.unapplied().fitOlderReleases();
+            }
             store.putNote(taken, applier.unapplied().encode(taken.index()));
             purge(raft);
         }

@@ -15,6 +15,7 @@ import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.CommandLayout;
 import io.ukehi.internal.statemachine.ReplyMemory;
 import io.ukehi.internal.statemachine.SenderClaim;
+import io.ukehi.internal.statemachine.Senders;
 import io.ukehi.internal.statemachine.SessionListener;
 import io.ukehi.internal.statemachine.SessionOwner;
 import io.ukehi.internal.statemachine.SessionProposals;
@@ -126,7 +127,7 @@ public final class SessionGate
      * As {@link #open(long, ClientIdentity)}, for a session that takes a sender's name unless the claim is null. The
      * listener is then told by {@link SessionListener#onClaimed}, also if the name is refused.
      *
-     * @return also {@link Refusal#MALFORMED}, if the claim is invalid or the members have not agreed on names.
+     * @return also {@link Refusal#MALFORMED}, if the claim is invalid.
      */
     public long open(final long clientId, final ClientIdentity identity, final SenderClaim claim)
     {
@@ -141,7 +142,8 @@ public final class SessionGate
         }
         if (null != claim && !(claim.isValid() && takesKeysAndNames()))
         {
-            return Refusal.MALFORMED.code;
+            // The client asks again until the members have agreed.
+            return claim.isValid() ? DONE : Refusal.MALFORMED.code;
         }
         final ClaimResult result = null == claim ? ClaimResult.OK : sessions.check(clientId, claim, identity);
         if (ClaimResult.OK != result)
@@ -188,9 +190,13 @@ public final class SessionGate
         }
         final boolean isOperator = null != identity && identity.role().includes(ClientIdentity.Role.ADMIN);
         final int sessionLimit = limits.sessionLimit() + (isOperator ? SessionLimits.OPERATOR_SESSIONS : 0);
-        // New clients are refused before those with a session have to wait. But only its successor can confirm the
-        // replies of a sender.
-        final boolean isUrgent = isOperator || null != claim && null != sessions.senders().get(claim.name());
+        // New clients are refused before those with a session have to wait. But only a session can confirm the
+        // replies of a name, or remove the name.
+        final Senders senders = sessions.senders();
+        final boolean isUrgent =
+            isOperator || senders.areIdleOnesLarge() || null != claim && null != senders.get(claim.name());
+        // The replies of a name outlive its session, so all names share what the sessions share.
+        final int sharers = sessions.count() + opensInFlight + (null == claim ? 0 : senders.count());
         if (isNew && (sessions.count() + opensInFlight >= sessionLimit || !isUrgent && sessions.memory().isCrowded()))
         {
             CoverageMark.SESSION_LIMIT_REACHED.hit();
@@ -203,7 +209,7 @@ public final class SessionGate
             .timeoutNs(limits.timeoutNs())
             .sessionLimit(sessionLimit)
             .replyLimit(limits.replyLimit())
-            .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sessions.count() + opensInFlight))
+            .replyBytesLimit(sessions.memory().sessionLimit(limits.replyBytesLimit(), sharers))
             .pushRetention(limits.pushRetention());
         final int blockLength = SessionOpenEntryEncoder.BLOCK_LENGTH;
         final int length =
@@ -294,7 +300,7 @@ public final class SessionGate
         {
             return Refusal.NO_SESSION.code;
         }
-        final long verdict = admit(session, sequence, firstUnanswered, length);
+        final long verdict = admit(session, type, sequence, firstUnanswered, length);
         if (verdict <= DONE)
         {
             return verdict;
@@ -321,7 +327,8 @@ public final class SessionGate
     }
 
     /** Returns 1 if the command belongs into the log now; otherwise {@link #DONE} or a refusal. */
-    private long admit(final SessionState session, final long sequence, final long firstUnanswered, final int length)
+    private long admit(
+        final SessionState session, final int type, final long sequence, final long firstUnanswered, final int length)
     {
         final long term = raft.term();
         if (session.isClosed() && sequence > session.lastSequence())
@@ -346,7 +353,7 @@ public final class SessionGate
             return Refusal.BACK_PRESSURED.code;
         }
         if (!session.hasRoomFor(sequence, firstUnanswered, 0) ||
-            !sessions.memory().admits(session, proposals, firstUnanswered))
+            !sessions.memory().admits(session, proposals, firstUnanswered) && !ReplyMemory.isExempt(type, session))
         {
             // Only a command that confirms more replies can pass, so the client must send this one again.
             CoverageMark.SESSION_BUSY.hit();

@@ -55,7 +55,7 @@ final class KeyApplier
         }
 
         state.applyCommand(session, 0, offset, length);
-        table.add(cursor, Verdict.APPLIED, commandHash, state.reply.content, state.reply.length());
+        add(Verdict.APPLIED, commandHash, state.reply.length());
         return true;
     }
 
@@ -73,7 +73,7 @@ final class KeyApplier
                 SettleEntryDecoder.BLOCK_LENGTH, SettleEntryDecoder.SCHEMA_VERSION);
             final Verdict verdict = keys.mayHaveLost(nowNs, settle.firstSentNs(), settle.ageNs()) ?
                 Verdict.KEY_FORGOTTEN : Verdict.KEY_BARRED;
-            keys.table().add(cursor, verdict, 0, state.reply.content, 0);
+            add(verdict, 0, 0);
             session.keepRefusal(verdict, 0);
         }
         else
@@ -88,6 +88,12 @@ final class KeyApplier
         keys.forget(cursor.clusterTimeNs(), Keys.FORGOTTEN_BY_KEY);
         return keys.table().find(
             cursor.buffer(), cursor.payloadOffset() + keyOffset, keyEnd - keyOffset, session.ownerName());
+    }
+
+    private void add(final Verdict verdict, final long commandHash, final int replyLength)
+    {
+        keys.table().add(cursor.index(), cursor.token(), cursor.clusterTimeNs(), verdict, commandHash,
+            state.reply.content, replyLength);
     }
 
     private void repeat(final SessionState session, final long record)

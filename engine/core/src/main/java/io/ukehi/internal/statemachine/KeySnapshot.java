@@ -36,7 +36,7 @@ final class KeySnapshot
             table = keys.table();
             position = table.oldest();
             end = table.bytes.end();
-            table.holdFrom(position);
+            table.bytes.hold();
             piece.putLong(0, keys.forgottenNs, LITTLE_ENDIAN);
             piece.putLong(Long.BYTES, keys.lostNs, LITTLE_ENDIAN);
         }
@@ -47,9 +47,8 @@ final class KeySnapshot
             while (length > 0 && writer.write(piece, 0, length))
             {
                 length = (int)Math.min(PIECE_LENGTH, end - position);
-                table.bytes.getBytes(position, piece, 0, length);
+                table.bytes.takeHeld(position, piece, length);
                 position += length;
-                table.holdFrom(position < end ? position : Long.MAX_VALUE);
             }
             return 0 == length;
         }
@@ -57,7 +56,7 @@ final class KeySnapshot
         @Override
         public void close()
         {
-            table.holdFrom(Long.MAX_VALUE);
+            table.bytes.letGoBefore(Long.MAX_VALUE);
         }
     }
 

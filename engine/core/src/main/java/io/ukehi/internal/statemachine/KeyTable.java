@@ -2,7 +2,6 @@ package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.checksum.SipHash;
 import io.ukehi.internal.os.NativeBlocks;
-import io.ukehi.internal.raft.EntryCursor;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.agrona.BitUtil;
@@ -50,8 +49,6 @@ final class KeyTable
     private long oldest;
     /** The end of the last complete record. While a snapshot is loaded, a part of the next one may follow. */
     private long end;
-    /** A snapshot still needs the bytes from here on. */
-    private long heldFrom = Long.MAX_VALUE;
     private long count;
     private long digest;
 
@@ -122,9 +119,11 @@ final class KeyTable
         return Arrays.equals(names.byteArray(), 0, length, sought.byteArray(), 0, length);
     }
 
-    /** Adds the key for which the last {@link #find} has found nothing. Its index, token and time are the entry's. */
+    /** Adds the key for which the last {@link #find} has found nothing. */
     void add(
-        final EntryCursor entry,
+        final long entryIndex,
+        final long token,
+        final long timeNs,
         final Verdict verdict,
         final long commandHash,
         final DirectBuffer reply,
@@ -135,9 +134,9 @@ final class KeyTable
         final int length = lengthOf(shape);
         final long record = bytes.extend(length);
         bytes.putLong(record + length - Long.BYTES, 0);
-        bytes.putLong(record, entry.index());
-        bytes.putLong(record + TOKEN_OFFSET, entry.token());
-        bytes.putLong(record + TIME_OFFSET, entry.clusterTimeNs());
+        bytes.putLong(record, entryIndex);
+        bytes.putLong(record + TOKEN_OFFSET, token);
+        bytes.putLong(record + TIME_OFFSET, timeNs);
         bytes.putLong(record + COMMAND_HASH_OFFSET, commandHash);
         bytes.putLong(record + SHAPE_OFFSET, shape);
         bytes.putBytes(record + HEADER_LENGTH, sought, 0, soughtKeyLength + soughtOwnerLength);
@@ -160,14 +159,7 @@ final class KeyTable
         digest -= digestOf(oldest, shape);
         count--;
         oldest += lengthOf(shape);
-        bytes.releaseBefore(Math.min(oldest, heldFrom));
-    }
-
-    /** Keeps the bytes from a position on, even if their records are dropped; {@link Long#MAX_VALUE} for none. */
-    void holdFrom(final long position)
-    {
-        heldFrom = position;
-        bytes.releaseBefore(Math.min(oldest, heldFrom));
+        bytes.releaseBefore(oldest);
     }
 
     /**
@@ -206,7 +198,6 @@ final class KeyTable
         index.clear();
         oldest = bytes.end();
         end = oldest;
-        heldFrom = Long.MAX_VALUE;
         count = 0;
         digest = 0;
     }

@@ -135,15 +135,15 @@ public final class Keys
      */
     boolean mayHaveLost(final long nowNs, final long firstSentNs, final long ageNs)
     {
-        if (0 == firstSentNs)
+        final long completeSinceNs = Math.max(forgottenNs, lostNs);
+        if (0 == completeSinceNs || 0 == firstSentNs)
         {
-            return 0 != lostNs && nowNs - lostNs <= terms.retentionNs();
+            // A forgotten key is within the retention only if that was raised since.
+            return 0 != completeSinceNs && nowNs - completeSinceNs <= terms.retentionNs();
         }
         // The first estimate is late if cluster time is behind the client's clock, the second if the request was slow.
         final long sentNs = Math.max(0, Math.min(firstSentNs, nowNs - Math.max(0, ageNs)));
-        final long completeSinceNs = Math.max(forgottenNs, lostNs);
-        return 0 != completeSinceNs &&
-            sentNs - Math.min(MAX_CLOCK_ERROR_NS, terms.retentionNs() / 4) <= completeSinceNs;
+        return sentNs - Math.min(MAX_CLOCK_ERROR_NS, terms.retentionNs() / 4) <= completeSinceNs;
     }
 
     /** Number of keys, barred ones included. */

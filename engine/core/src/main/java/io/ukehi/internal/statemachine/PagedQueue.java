@@ -10,7 +10,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * A queue of bytes in pages of native memory. Each byte has a position, which is never used again. A range may cross
- * pages, so no memory is lost however long the records are. Duty-cycle thread.
+ * pages, so no memory is lost however long the records are.
+ * <p>
+ * A snapshot may <b>hold</b> the pages that the queue has at one moment. It reads them later, and frees those that the
+ * queue has released meanwhile. Duty-cycle thread.
  */
 final class PagedQueue
 {
@@ -26,6 +29,10 @@ final class PagedQueue
     private long firstPage;
     private long endPage;
     private long end;
+    /** A copy of the ring, of which the pages with the numbers in this range are held. */
+    private UnsafeBuffer[] held;
+    private long firstHeldPage;
+    private long endHeldPage;
 
     PagedQueue(final NativeBlocks memory)
     {
@@ -75,21 +82,57 @@ final class PagedQueue
         for (; firstPage < position >>> PAGE_BITS; firstPage++)
         {
             final int slot = (int)firstPage & pages.length - 1;
-            if (spares.size() < MAX_SPARES)
+            if (firstPage < firstHeldPage || firstPage >= endHeldPage)
             {
-                spares.push(pages[slot]);
-            }
-            else
-            {
-                memory.free(pages[slot]);
+                recycle(pages[slot]);
             }
             pages[slot] = null;
+        }
+    }
+
+    private void recycle(final UnsafeBuffer page)
+    {
+        if (spares.size() < MAX_SPARES)
+        {
+            spares.push(page);
+        }
+        else
+        {
+            memory.free(page);
+        }
+    }
+
+    /** Holds all present pages. No pages may be held yet. */
+    void hold()
+    {
+        held = pages.clone();
+        firstHeldPage = firstPage;
+        endHeldPage = endPage;
+    }
+
+    /** Copies held bytes, and then lets go of the pages that end at or before the last of them. */
+    void takeHeld(final long position, final MutableDirectBuffer target, final int length)
+    {
+        getBytes(held, position, target, 0, length);
+        letGoBefore(position + length);
+    }
+
+    /** No longer holds the pages that end at or before a position; {@link Long#MAX_VALUE} for all. */
+    void letGoBefore(final long position)
+    {
+        for (; firstHeldPage < Math.min(endHeldPage, position >>> PAGE_BITS); firstHeldPage++)
+        {
+            if (firstHeldPage < firstPage)
+            {
+                recycle(held[(int)firstHeldPage & held.length - 1]);
+            }
         }
     }
 
     /** Drops all bytes, and frees all memory. */
     void clear()
     {
+        letGoBefore(Long.MAX_VALUE);
         end = endPage << PAGE_BITS;
         releaseBefore(end);
         spares.forEach(memory::free);
@@ -110,11 +153,21 @@ final class PagedQueue
 
     void getBytes(final long position, final MutableDirectBuffer target, final int targetOffset, final int length)
     {
+        getBytes(pages, position, target, targetOffset, length);
+    }
+
+    private static void getBytes(
+        final UnsafeBuffer[] ring,
+        final long position,
+        final MutableDirectBuffer target,
+        final int targetOffset,
+        final int length)
+    {
         for (int done = 0; done < length;)
         {
             final long at = position + done;
             final int part = Math.min(length - done, PAGE_LENGTH - offset(at));
-            target.putBytes(targetOffset + done, page(at), offset(at), part);
+            target.putBytes(targetOffset + done, ring[(int)(at >>> PAGE_BITS) & ring.length - 1], offset(at), part);
             done += part;
         }
     }

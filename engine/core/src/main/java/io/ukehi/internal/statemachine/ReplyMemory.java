@@ -1,5 +1,6 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.statemachine.ClientIdentity;
 import java.util.List;
 
@@ -79,6 +80,12 @@ public final class ReplyMemory
         final long ownBytes = session.keptBytesFrom(0);
         return keptBytes - session.countedKeptBytes + ownBytes <
             (mayUseLastEighth(session, ownBytes) ? agreedLimit : openBytes);
+    }
+
+    /** Whether an entry of a type is applied although the memory is full. Removing a name is what makes room. */
+    public static boolean isExempt(final int entryType, final SessionState session)
+    {
+        return EntryType.REMOVE_SENDER == entryType && session.keptBytesFrom(0) < FEW_BYTES;
     }
 
     /** Nobody knows how long the reply to a session's first command will be. */

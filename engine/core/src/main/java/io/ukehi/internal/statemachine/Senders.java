@@ -61,6 +61,12 @@ public final class Senders
         return Long.MAX_VALUE == idleSinceNs ? 0 : Math.max(0, nowNs - idleSinceNs);
     }
 
+    /** Whether the names without a session keep so many replies that no further name is taken. */
+    public boolean areIdleOnesLarge()
+    {
+        return !memory.hasRoomForName(idleBytes);
+    }
+
     /**
      * Whether a client without a session may take a name.
      *
@@ -72,7 +78,7 @@ public final class Senders
         if (null == sender)
         {
             return 0 != claim.expectedHolderId() ? ClaimResult.NO_SUCH_NAME :
-                count() < LIMIT && memory.hasRoomForName(idleBytes) ? ClaimResult.OK : ClaimResult.TOO_MANY;
+                count() < LIMIT && !areIdleOnesLarge() ? ClaimResult.OK : ClaimResult.TOO_MANY;
         }
         if (null != client && null != sender.owner && !client.name().equals(sender.owner.name()))
         {

@@ -234,7 +234,8 @@ final class SessionApplier
         session.acknowledge(buffer.getLong(offset + FIRST_UNANSWERED_OFFSET, LITTLE_ENDIAN));
         final int length = cursor.payloadLength() - blockLength;
         final boolean isNext = sequence == session.lastSequence() + 1;
-        final boolean hasMemory = sessions.memory().hasRoomAfter(session);
+        final boolean hasMemory =
+            sessions.memory().hasRoomAfter(session) || ReplyMemory.isExempt(cursor.type(), session);
         if (sequence <= session.lastSequence() && Sessions.isRelease(cursor) && sessions.memory().isAgreed())
         {
             // There may be many, and only older versions need the list of skipped commands to tell them from commands.

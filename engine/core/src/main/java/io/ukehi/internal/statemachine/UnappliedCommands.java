@@ -95,6 +95,15 @@ public final class UnappliedCommands
         completeFrom = Math.max(completeFrom, index);
     }
 
+    /** Forgets the lowest indexes until releases up to 0.3.0 can read the result of {@link #encode}. */
+    public void fitOlderReleases()
+    {
+        for (int excess = size() - MAX_PLAIN_COUNT; excess > 0; forgetBefore(groups[begin] + 1 << GROUP_SHIFT))
+        {
+            excess -= Long.bitCount(bits[begin]);
+        }
+    }
+
     /** First index from which on {@link #contains} tells the truth. */
     public long completeFrom()
     {

@@ -157,9 +157,7 @@ public abstract class ClientReplies implements ReplicaListener
 
     private void sendKept(final SessionState session, final long sequence)
     {
-        kept.of(session, sequence);
-        frontend.get().reply(
-            session.clientId(), sequence, kept.code, kept.index, kept.token, kept.buffer, kept.offset, kept.length);
+        frontend.get().reply(session.clientId(), sequence, kept.of(session, sequence));
     }
 
     @Override

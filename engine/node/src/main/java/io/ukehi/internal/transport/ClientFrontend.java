@@ -119,8 +119,7 @@ public final class ClientFrontend implements AutoCloseable
      * @param token         fencing token of the command; 0 if it was rejected.
      * @param buffer        with the state machine's reply; ignored if the length is 0.
      * @param offset        of the answer in bytes.
-     * @param length        of the answer in bytes, no more than {@link ClientFrontendConfig#maxReplyLength} and a
-     *                      sender's number.
+     * @param length        of the answer in bytes, no more than {@link ClientFrontendConfig#maxReplyLength}.
      * @return false if there is no such client.
      */
     public boolean reply(
@@ -133,14 +132,26 @@ public final class ClientFrontend implements AutoCloseable
         final int offset,
         final int length)
     {
-        checkLength(Math.max(0, length - SessionState.NUMBER_LENGTH));
+        checkLength(length);
         final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
-        if (null != client && (KeptReply.isKept(code) || client.isNews(correlationId, code)))
+        if (null != client && (ReplyCode.COMMITTED == code || client.isNews(correlationId, code)))
         {
             client.outbox.reply(correlationId, code, index, token, buffer, offset, length);
             connections.markBusy(client);
         }
         return null != client;
+    }
+
+    /** Sends a reply from where its session keeps it. It may be longer than the limit by a sender's number. */
+    public void reply(final long clientId, final long sequence, final KeptReply kept)
+    {
+        checkLength(Math.max(0, kept.length - SessionState.NUMBER_LENGTH));
+        final ClientConnection client = connections.ofOwner(clientId, dispatcher.handler);
+        if (null != client)
+        {
+            client.outbox.reply(sequence, kept.code, kept.index, kept.token, kept.buffer, kept.offset, kept.length);
+            connections.markBusy(client);
+        }
     }
 
     /** Rejects a command, or tells a client without a command in question that its session has ended. */
@@ -422,6 +433,11 @@ public final class ClientFrontend implements AutoCloseable
             encoder.keysAndNames = availability;
             connections.onAcceptedCommands();
         }
+    }
+
+    boolean takesKeysAndNames()
+    {
+        return Availability.AVAILABLE == encoder.keysAndNames;
     }
 
     /** Whether something waits until a client can take it. */

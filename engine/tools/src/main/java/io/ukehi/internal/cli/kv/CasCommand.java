@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,6 +38,9 @@ public final class CasCommand extends ClusterCommand
     @Parameters(index = "1", paramLabel = "VALUE", description = StoreInput.VALUE_HELP)
     private String value;
 
+    @Mixin
+    private RequestKeyOption requestKey = new RequestKeyOption();
+
     @Override
     public Integer call() throws IOException
     {
@@ -45,7 +49,7 @@ public final class CasCommand extends ClusterCommand
         final byte[] valueBytes = StoreInput.value(value);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final boolean isDone = store.cas(keyBytes, expectedBytes, valueBytes);
+            final boolean isDone = requestKey.write(store, with -> with.cas(keyBytes, expectedBytes, valueBytes));
             output.print(isDone ? "stored" : "not stored: the present value is another one", "isStored", isDone);
             return isDone ? 0 : 1;
         });

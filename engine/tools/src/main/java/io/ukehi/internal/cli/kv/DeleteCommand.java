@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -47,6 +48,9 @@ public final class DeleteCommand extends ClusterCommand
     private long removedCount;
     private long lockCount;
 
+    @Mixin
+    private RequestKeyOption requestKey = new RequestKeyOption();
+
     @Override
     public Integer call()
     {
@@ -57,12 +61,17 @@ public final class DeleteCommand extends ClusterCommand
         }
         if (isPrefix || isAll)
         {
+            if (requestKey.isSet())
+            {
+                throw new ParameterException(spec.commandLine(),
+                    "--request-key is for one write, and removing many keys takes several: leave it out");
+            }
             return removeAll(isAll ? new byte[0] : StoreInput.key(key));
         }
         final byte[] keyBytes = StoreInput.key(key);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final boolean wasThere = store.delete(keyBytes);
+            final boolean wasThere = requestKey.write(store, with -> with.delete(keyBytes));
             output.print(wasThere ? "removed" : "there was no value under " + key, "isRemoved", wasThere);
             return wasThere ? 0 : 1;
         });

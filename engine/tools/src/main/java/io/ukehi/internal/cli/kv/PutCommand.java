@@ -9,6 +9,7 @@ import io.ukehi.kv.KvTransactionResult;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,6 +37,9 @@ public final class PutCommand extends ClusterCommand
         command.value = value;
         return command;
     }
+
+    @Mixin
+    private RequestKeyOption requestKey = new RequestKeyOption();
 
     @Override
     public Integer call() throws IOException

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,6 +50,9 @@ public final class TransactionCommand extends ClusterCommand
         description = "Removes the stored keys after this time: a number with ms, s, m, h or d.")
     private Long ttlNs;
 
+    @Mixin
+    private RequestKeyOption requestKey = new RequestKeyOption();
+
     @Override
     public Integer call()
     {
@@ -56,7 +60,7 @@ public final class TransactionCommand extends ClusterCommand
         final KvTransaction transaction = read(conditions);
         return cluster.withStore(keys(), (client, store) ->
         {
-            final KvTransactionResult result = store.commit(transaction);
+            final KvTransactionResult result = requestKey.write(store, with -> with.commit(transaction));
             if (result.isDone())
             {
                 output.print("done, version " + result.version(), "isDone", true, "version", result.version());

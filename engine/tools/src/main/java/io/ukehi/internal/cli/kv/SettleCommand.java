@@ -1,0 +1,58 @@
+package io.ukehi.internal.cli.kv;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.cli.common.ClusterCommand;
+import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Settlement;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ukehi settle REQUEST_KEY}. */
+@Command(
+    name = "settle",
+    description = "Finds out whether a command with a request key was applied, and bars the key if none was. Exit " +
+        "code 1 if none was applied, 4 if that is unknown.",
+    exitCodeOnExecutionException = ClusterOptions.EXIT_UNKNOWN)
+public final class SettleCommand extends ClusterCommand
+{
+    @Parameters(index = "0", paramLabel = "REQUEST_KEY", converter = RequestKeyOption.Converter.class)
+    private RequestKey key;
+
+    @Option(names = "--age", paramLabel = "TIME", converter = TtlConverter.class,
+        description = "The key was first sent at most this long ago: a number with ms, s, m, h or d. Without it, " +
+            "you promise that the key was first sent within ukehi.keys.retention.")
+    private Long ageNs;
+
+    /** The key does not say to which group its command went, so this asks all of them. */
+    @Override
+    public Integer call()
+    {
+        final Instant firstSent = null == ageNs ? null : Instant.now().minusNanos(ageNs);
+        boolean isForgotten = false;
+        for (final ClientContext group : cluster.contextsOfKeys())
+        {
+            try (UkehiClient client = UkehiClient.openForQueries(group))
+            {
+                final Settlement outcome = null == firstSent ? client.settle(key) : client.settle(key, firstSent);
+                if (outcome instanceof Settlement.Applied applied)
+                {
+                    output.print("applied at index " + applied.index(), "outcome", "applied", "index", applied.index());
+                    return 0;
+                }
+                isForgotten |= outcome instanceof Settlement.Forgotten;
+            }
+        }
+        if (isForgotten)
+        {
+            output.print("unknown: the cluster may have forgotten or lost this key, and has now barred it",
+                "outcome", "forgotten");
+            return ClusterOptions.EXIT_UNKNOWN;
+        }
+        output.print("never applied, and now barred", "outcome", "neverApplied");
+        return 1;
+    }
+}
