@@ -17,6 +17,7 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><scope>provided</scope></dependency>
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
@@ -54,6 +55,7 @@
             <resource><directory>node/target/classes</directory></resource>
             <resource><directory>store/target/classes</directory></resource>
             <resource><directory>bridge/target/classes</directory></resource>
+            <resource><directory>records/target/classes</directory></resource>
             <resource><directory>tools/target/classes</directory></resource>
         </resources>
         <plugins>
@@ -110,6 +112,7 @@
                                     <fileset dir="node/target/classes"/>
                                     <fileset dir="store/target/classes"/>
                                     <fileset dir="bridge/target/classes"/>
+                                    <fileset dir="records/target/classes"/>
                                     <fileset dir="tools/target/classes"/>
                                 </sync>
                                 <sync todir="${project.build.directory}/sources" overwrite="true">
@@ -119,6 +122,7 @@
                                     <fileset dir="node/src/main/java"/>
                                     <fileset dir="store/src/main/java"/>
                                     <fileset dir="bridge/src/main/java"/>
+                                    <fileset dir="records/src/main/java"/>
                                     <fileset dir="tools/src/main/java"/>
                                 </sync>
                                 <!-- Scripts put every jar of these directories on the class path. -->

@@ -55,7 +55,7 @@ class ArchitectureTest
         "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
-        "tap", "push", "once", "testkit", "bridge",
+        "tap", "push", "once", "testkit", "bridge", "records", "internal.records",
         "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
@@ -124,6 +124,8 @@ class ArchitectureTest
         "kv,                    'statemachine client once push raft codecs.client', 'agrona'",
         "bridge,                'client push raft statemachine codecs.client internal', 'agrona aeron'",
         "check,                 '', 'agrona'",
+        "internal.records,      '', 'agrona'",
+        "records,               'internal.records', 'agrona'",
         "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.http', 'agrona picocli json'",
@@ -338,6 +340,8 @@ class ArchitectureTest
             packageOf("internal.shm"), packageOf("internal.os"), packageOf("internal.inspect"), packageOf("bridge"))
             .and().haveNameNotMatching(".*\\.fencing\\.(FileFencingGuard|GuardFile).*")
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
+            // Unit tests call it, with the file of a stored description.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
             // It takes the name of a directory as a Path, and opens nothing.
             .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")

@@ -1,0 +1,231 @@
+package io.ukehi.internal.records;
+
+import io.ukehi.internal.records.Description.Declaration;
+import io.ukehi.internal.records.Description.Entry;
+import io.ukehi.internal.records.Description.Root;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the changes between two descriptions that would misread old bytes, or make old and new members disagree.
+ * <p>
+ * It walks both from their roots by positions and tags, as the bytes do. Names only tell a renaming from a move: a name
+ * has moved if the other description has it in another place.
+ */
+public final class Comparison
+{
+    private record Visit(String before, String now, boolean isKey)
+    {
+    }
+
+    private final Description stored;
+    private final Description current;
+    private final Set<Visit> visited = new HashSet<>();
+    private final Set<String> conflicts = new LinkedHashSet<>();
+
+    private Comparison(final Description stored, final Description current)
+    {
+        this.stored = stored;
+        this.current = current;
+    }
+
+    public static List<String> conflicts(final Description stored, final Description current)
+    {
+        final Comparison comparison = new Comparison(stored, current);
+        if (current.version < stored.version)
+        {
+            comparison.conflicts.add("The version fell from " + stored.version + " to " + current.version +
+                ". A cluster never lowers its version, so keep it");
+        }
+        stored.roots.forEach(comparison::compareRoot);
+        return List.copyOf(comparison.conflicts);
+    }
+
+    private void compareRoot(final String name, final Root before)
+    {
+        final Root now = current.roots.get(name);
+        final String subject = "The codec of " + name;
+        if (null == now)
+        {
+            conflicts.add(subject + " was removed or renamed. Keep it under its name");
+        }
+        else if (!isSameType(before.type(), now.type(), before.isKey()))
+        {
+            conflicts.add(subject + " was for " + before.type() + " and is now for " + now.type() + ". Keep its type");
+        }
+        else if (before.isKey() != now.isKey())
+        {
+            conflicts.add(subject + " changed between Codec and KeyCodec, which write different bytes. Keep its kind");
+        }
+    }
+
+    /** If the types have the same outline, it also compares the declarations within them. */
+    private boolean isSameType(final String before, final String now, final boolean isKey)
+    {
+        final List<String> old = Description.words(before);
+        final List<String> words = Description.words(now);
+        if (old.size() != words.size() ||
+            !IntStream.range(0, old.size()).allMatch(i -> isSameWord(old.get(i), words.get(i))))
+        {
+            return false;
+        }
+        for (int i = 0; i < old.size(); i++)
+        {
+            if (stored.declarations.containsKey(old.get(i)))
+            {
+                final boolean isSorted = i > 0 && Set.of("set", "map").contains(old.get(i - 1));
+                compareDeclarations(new Visit(old.get(i), words.get(i), isKey || isSorted));
+            }
+        }
+        return true;
+    }
+
+    private boolean isSameWord(final String before, final String now)
+    {
+        final Declaration old = stored.declarations.get(before);
+        final Declaration declaration = current.declarations.get(now);
+        if (null == old || null == declaration)
+        {
+            return before.equals(now);
+        }
+        // A renaming cannot take the name of another stored type.
+        return old.kind().equals(declaration.kind()) && (before.equals(now) || !stored.declarations.containsKey(now));
+    }
+
+    private void compareDeclarations(final Visit visit)
+    {
+        if (visited.add(visit))
+        {
+            final Declaration before = stored.declarations.get(visit.before);
+            final List<Entry> now = current.declarations.get(visit.now).entries();
+            if (Description.RECORD.equals(before.kind()))
+            {
+                compareComponents(visit, before.entries(), now);
+            }
+            else
+            {
+                compareTags(visit, before, now);
+            }
+        }
+    }
+
+    private void compareComponents(final Visit visit, final List<Entry> before, final List<Entry> now)
+    {
+        final List<String> oldNames = before.stream().map(Entry::label).toList();
+        final List<String> names = now.stream().map(Entry::label).toList();
+        for (int i = 0; i < before.size(); i++)
+        {
+            final Entry old = before.get(i);
+            final String subject = visit.now + "." + old.label();
+            final int position = names.indexOf(old.label());
+            if (position >= 0 && position != i)
+            {
+                conflicts.add(subject + " moved from position " + (i + 1) + " to " + (position + 1) +
+                    ". Keep the order, and add components only at the end");
+            }
+            else if (position < 0 && (i >= now.size() || oldNames.contains(names.get(i))))
+            {
+                conflicts.add(subject + " was removed. Keep it, even if nothing uses it");
+                continue;
+            }
+            final Entry entry = now.get(position < 0 ? i : position);
+            if (!isSameType(old.text(), entry.text(), visit.isKey))
+            {
+                conflicts.add(subject + " was " + old.text() + " and is now " + entry.text() +
+                    ". Keep its type, and add a component with the new one");
+            }
+            compareSince(subject, old, entry);
+        }
+        for (final Entry added : now.subList(Math.min(before.size(), now.size()), now.size()))
+        {
+            if (oldNames.contains(added.label()))
+            {
+                continue;
+            }
+            final String subject = visit.now + "." + added.label();
+            if (visit.isKey)
+            {
+                conflicts.add(subject + " is new, but a key cannot gain components. Put it into the value");
+            }
+            else
+            {
+                checkAddition(subject, added);
+            }
+        }
+    }
+
+    private void compareTags(final Visit visit, final Declaration before, final List<Entry> now)
+    {
+        for (final Entry old : before.entries())
+        {
+            final String subject = "The tag " + old.label() + " of " + visit.now;
+            final Entry entry = find(now, Entry::label, old.label());
+            final Entry moved = find(now, Entry::text, old.text());
+            if (null != moved && moved != entry)
+            {
+                conflicts.add(old.text() + " of " + visit.now + " had the tag " + old.label() + " and now has " +
+                    moved.label() + ". Keep its tag");
+            }
+            else if (null == entry)
+            {
+                conflicts.add(subject + ", " + old.text() + ", was removed. Keep it, because old bytes may have it");
+            }
+            else if (isReused(visit, before, old, entry))
+            {
+                conflicts.add(subject + " stood for " + old.text() + " and is reused for " + entry.text() +
+                    ". Keep the old one, and give the new one a new tag");
+            }
+            else
+            {
+                compareSince(subject + ", " + entry.text() + ",", old, entry);
+            }
+        }
+        for (final Entry added : now)
+        {
+            if (null == find(before.entries(), Entry::label, added.label()) &&
+                null == find(before.entries(), Entry::text, added.text()))
+            {
+                checkAddition("The tag " + added.label() + " of " + visit.now + ", " + added.text() + ",", added);
+            }
+        }
+    }
+
+    private boolean isReused(final Visit visit, final Declaration before, final Entry old, final Entry entry)
+    {
+        final boolean isRenamed = !old.text().equals(entry.text());
+        if (Description.ENUM.equals(before.kind()))
+        {
+            return isRenamed && null != find(before.entries(), Entry::text, entry.text());
+        }
+        // A record with another name and other components is another record.
+        final int known = conflicts.size();
+        return !isSameType(old.text(), entry.text(), visit.isKey) || isRenamed && conflicts.size() > known;
+    }
+
+    private void compareSince(final String subject, final Entry old, final Entry now)
+    {
+        if (old.since() != now.since())
+        {
+            conflicts.add(subject + " came with version " + old.since() + ", but now claims " + now.since() + ". " +
+                (0 == old.since() ? "Remove its @Since" : "Keep @Since(" + old.since() + ")"));
+        }
+    }
+
+    private void checkAddition(final String subject, final Entry added)
+    {
+        if (added.since() <= stored.version)
+        {
+            conflicts.add(subject + " is new, but members of version " + stored.version + " do not know it. " +
+                "Give it @Since(" + Math.max(stored.version + 1, current.version) + ")");
+        }
+    }
+
+    private static Entry find(final List<Entry> entries, final Function<Entry, String> part, final String wanted)
+    {
+        return entries.stream().filter(entry -> part.apply(entry).equals(wanted)).findAny().orElse(null);
+    }
+}

@@ -1,0 +1,197 @@
+package io.ukehi.internal.records;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import org.agrona.LangUtil;
+
+/**
+ * Writes and reads one component of a record. It is a record itself, because the JIT takes the fields of a record for
+ * constants once the record is bound into a method handle.
+ *
+ * @param type         the declared class of the component.
+ * @param accessor     takes the record as an Object. It returns a long for a primitive, and an Object otherwise.
+ * @param defaultValue the value if the bytes lack the component, or null if they must have it.
+ * @param isFramed     whether the record has a length, and so may end before this component. A key has none.
+ */
+record ComponentCoder(
+    String name,
+    int since,
+    Class<?> type,
+    Coder coder,
+    MethodHandle accessor,
+    Object defaultValue,
+    boolean isFramed,
+    boolean isLast)
+{
+    static ComponentCoder of(
+        final Shape.Component component, final Coder coder, final boolean isFramed, final boolean isLast)
+        throws ReflectiveOperationException
+    {
+        final MethodHandles.Lookup lookup = MethodHandles.lookup();
+        final Class<?> type = component.accessor().getReturnType();
+        MethodHandle accessor = lookup.unreflect(component.accessor());
+        if (float.class == type)
+        {
+            accessor = MethodHandles.filterReturnValue(
+                accessor, lookup.findStatic(Float.class, "floatToIntBits", MethodType.methodType(int.class, type)));
+        }
+        else if (double.class == type)
+        {
+            accessor = MethodHandles.filterReturnValue(
+                accessor, lookup.findStatic(Double.class, "doubleToLongBits", MethodType.methodType(long.class, type)));
+        }
+        accessor = MethodHandles.explicitCastArguments(
+            accessor, MethodType.methodType(type.isPrimitive() ? long.class : Object.class, Object.class));
+        return new ComponentCoder(
+            component.name(), component.since(), type, coder, accessor, component.shape().defaultValue(), isFramed,
+            isLast);
+    }
+
+    /** A handle that takes an {@link Input}, and returns the component in its declared type. */
+    MethodHandle reader() throws ReflectiveOperationException
+    {
+        final MethodHandles.Lookup lookup = MethodHandles.lookup();
+        final MethodHandle read = type.isPrimitive() ?
+            lookup.bind(this, "readBits", MethodType.methodType(long.class, Input.class)) :
+            lookup.bind(this, "read", MethodType.methodType(Object.class, Input.class));
+        if (float.class == type)
+        {
+            return MethodHandles.filterReturnValue(
+                MethodHandles.explicitCastArguments(read, MethodType.methodType(int.class, Input.class)),
+                lookup.findStatic(Float.class, "intBitsToFloat", MethodType.methodType(type, int.class)));
+        }
+        if (double.class == type)
+        {
+            return MethodHandles.filterReturnValue(
+                read, lookup.findStatic(Double.class, "longBitsToDouble", MethodType.methodType(type, long.class)));
+        }
+        return MethodHandles.explicitCastArguments(read, MethodType.methodType(type, Input.class));
+    }
+
+    void write(final Output out, final Object record)
+    {
+        try
+        {
+            if (type.isPrimitive())
+            {
+                ((Coder.OfBits)coder).writeBits(out, (long)accessor.invokeExact(record));
+            }
+            else
+            {
+                coder.write(out, Output.notNull((Object)accessor.invokeExact(record)));
+            }
+        }
+        catch (final Fault fault)
+        {
+            throw fault.within("." + name);
+        }
+        catch (final Throwable ex)
+        {
+            LangUtil.rethrowUnchecked(ex);
+        }
+    }
+
+    /** Writes a value that the caller gave for this component, in the prefix of a key. */
+    void writeGiven(final Output out, final Object value)
+    {
+        final Class<?> boxed = type.isPrimitive() ? Plain.of(type).type : type;
+        try
+        {
+            if (!boxed.isInstance(Output.notNull(value)))
+            {
+                throw new Fault("the prefix has a value of the class " + value.getClass().getSimpleName() +
+                    ". Pass one of the class " + boxed.getSimpleName());
+            }
+            coder.write(out, value);
+        }
+        catch (final Fault fault)
+        {
+            throw fault.within("." + name);
+        }
+    }
+
+    boolean hasDefaultIn(final Object record)
+    {
+        try
+        {
+            return type.isPrimitive() ?
+                0 == (long)accessor.invokeExact(record) :
+                null != defaultValue && isDefault((Object)accessor.invokeExact(record));
+        }
+        catch (final Throwable ex)
+        {
+            LangUtil.rethrowUnchecked(ex);
+            return false;
+        }
+    }
+
+    long readBits(final Input in)
+    {
+        if (isAbsent(in))
+        {
+            return 0;
+        }
+        final long bits;
+        try
+        {
+            bits = ((Coder.OfBits)coder).readBits(in);
+        }
+        catch (final Fault fault)
+        {
+            throw fault.within("." + name);
+        }
+        checkEnd(in, 0 == bits);
+        return bits;
+    }
+
+    Object read(final Input in)
+    {
+        if (isAbsent(in))
+        {
+            if (null == defaultValue)
+            {
+                throw in.fault("a record ends before a component that has no default").within("." + name);
+            }
+            return defaultValue;
+        }
+        final Object value;
+        try
+        {
+            value = coder.read(in);
+        }
+        catch (final Fault fault)
+        {
+            throw fault.within("." + name);
+        }
+        checkEnd(in, 0 == in.remaining() && isDefault(value));
+        return value;
+    }
+
+    private boolean isAbsent(final Input in)
+    {
+        if (since > in.version())
+        {
+            in.endComponents();
+        }
+        return isFramed && 0 == in.remaining();
+    }
+
+    /** The checks precede the constructor, so that it sees only the components of a well-formed record. */
+    private void checkEnd(final Input in, final boolean isDefault)
+    {
+        if (isFramed && isDefault && 0 == in.remaining())
+        {
+            throw in.fault("a record ends with a default, which must be left out");
+        }
+        if (isFramed && isLast)
+        {
+            in.endComponents();
+        }
+    }
+
+    private boolean isDefault(final Object value)
+    {
+        return null != defaultValue && null != value && coder.isDefault(value, defaultValue);
+    }
+}

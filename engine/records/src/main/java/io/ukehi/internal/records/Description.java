@@ -1,0 +1,161 @@
+package io.ukehi.internal.records;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The types of some codecs, as they are kept in a text file. Users keep these files for years, so the text is a format:
+ * <pre>
+ * version 1
+ *
+ * key accounts: string
+ * value commands: Command
+ *
+ * sealed Command
+ *     1: Transfer
+ *
+ * record Transfer
+ *     from: string
+ *     notes: list&lt;string&gt; since 1
+ * </pre>
+ */
+public final class Description
+{
+    /** The pattern of the name of a codec. */
+    public static final String ROOT_NAME = "[\\w.-]+(?: [\\w.-]+)*";
+
+    static final String RECORD = "record";
+    static final String SEALED = "sealed";
+    static final String ENUM = "enum";
+    static final String CUSTOM = "custom";
+    /** The words in types that name no declaration. */
+    static final Set<String> WORDS = Stream.concat(
+        Arrays.stream(Plain.values()).map(Plain::word), Stream.of("optional", "list", "set", "map", CUSTOM))
+        .collect(Collectors.toUnmodifiableSet());
+
+    private static final String HEADER =
+        "# The types in the logs and snapshots of a Ukehi state machine. Schema.check writes this file.";
+    private static final Pattern VERSION = Pattern.compile("version (\\d{1,10})");
+    private static final Pattern ROOT = Pattern.compile("(key|value) (" + ROOT_NAME + "): (\\S+)");
+    private static final Pattern DECLARATION = Pattern.compile("(record|sealed|enum) (\\S+)");
+    private static final Pattern ENTRY = Pattern.compile(" +([^\\s:]+): (\\S+(?:(?<=,) \\S+)*)(?: since (\\d{1,10}))?");
+
+    record Root(boolean isKey, String type)
+    {
+    }
+
+    record Declaration(String kind, List<Entry> entries)
+    {
+    }
+
+    /** A component has its name and type, a member its tag and type, and a constant its tag and name. */
+    record Entry(String label, String text, long since)
+    {
+    }
+
+    final long version;
+    final SortedMap<String, Root> roots = new TreeMap<>();
+    final SortedMap<String, Declaration> declarations = new TreeMap<>();
+
+    Description(final long version)
+    {
+        this.version = version;
+    }
+
+    /** The words of a type from left to right. Each word has a fixed number of arguments, so brackets add nothing. */
+    static List<String> words(final String type)
+    {
+        return List.of(type.split("[<>, ]+"));
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the text is no description. */
+    public static Description parse(final String text)
+    {
+        final List<String> lines = text.lines().map(String::stripTrailing)
+            .filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+        final Matcher version = VERSION.matcher(lines.isEmpty() ? "" : lines.getFirst());
+        if (!version.matches())
+        {
+            throw damaged("it does not begin with its version");
+        }
+        final Description description = new Description(Long.parseLong(version.group(1)));
+        Declaration current = null;
+        for (final String line : lines.subList(1, lines.size()))
+        {
+            current = description.add(line, current);
+        }
+        description.roots.values().forEach(root -> description.requireDeclared(root.type));
+        description.declarations.values().stream().filter(declaration -> !ENUM.equals(declaration.kind))
+            .flatMap(declaration -> declaration.entries.stream())
+            .forEach(entry -> description.requireDeclared(entry.text));
+        return description;
+    }
+
+    /** Returns the declaration to which the next entry belongs. */
+    private Declaration add(final String line, final Declaration current)
+    {
+        final Matcher root = ROOT.matcher(line);
+        if (root.matches() && null == roots.put(root.group(2), new Root("key".equals(root.group(1)), root.group(3))))
+        {
+            return null;
+        }
+        final Matcher head = DECLARATION.matcher(line);
+        if (head.matches() && !declarations.containsKey(head.group(2)))
+        {
+            final Declaration next = new Declaration(head.group(1), new ArrayList<>());
+            declarations.put(head.group(2), next);
+            return next;
+        }
+        final Matcher entry = ENTRY.matcher(line);
+        if (null == current || !entry.matches())
+        {
+            throw damaged("the line \"" + line + "\" is unknown or repeated");
+        }
+        current.entries.add(
+            new Entry(entry.group(1), entry.group(2), null == entry.group(3) ? 0 : Long.parseLong(entry.group(3))));
+        return current;
+    }
+
+    private void requireDeclared(final String type)
+    {
+        for (final String word : words(type))
+        {
+            if (!WORDS.contains(word) && !declarations.containsKey(word))
+            {
+                throw damaged("it does not declare " + word);
+            }
+        }
+    }
+
+    private static IllegalArgumentException damaged(final String cause)
+    {
+        return new IllegalArgumentException(
+            "the stored description is damaged: " + cause + ". Restore it from version control");
+    }
+
+    @Override
+    public String toString()
+    {
+        final StringBuilder text = new StringBuilder(HEADER).append("\nversion ").append(version).append("\n\n");
+        roots.forEach((name, root) ->
+            text.append(root.isKey ? "key " : "value ").append(name).append(": ").append(root.type).append('\n'));
+        declarations.forEach((name, declaration) ->
+        {
+            text.append('\n').append(declaration.kind).append(' ').append(name).append('\n');
+            for (final Entry entry : declaration.entries)
+            {
+                text.append("    ").append(entry.label).append(": ").append(entry.text)
+                    .append(0 == entry.since ? "" : " since " + entry.since).append('\n');
+            }
+        });
+        return text.toString();
+    }
+}

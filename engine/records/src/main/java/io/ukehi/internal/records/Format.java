@@ -1,0 +1,125 @@
+package io.ukehi.internal.records;
+
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes and decodes one type, as a value or as a key. It is immutable. */
+public final class Format
+{
+    final Shape shape;
+    final boolean isKey;
+    private final String name;
+    private final Coder coder;
+    private final int highestVersion;
+
+    private Format(final Class<?> type, final Marks marks, final boolean isKey)
+    {
+        this.isKey = isKey;
+        name = type.getSimpleName();
+        shape = Derivation.shapeOf(type, marks);
+        coder = isKey ? KeyFormat.coderOf(shape, name) : ValueFormat.coderOf(shape);
+        highestVersion = shape.declarations().stream().mapToInt(Shape.Declared::highestVersion).max().orElse(0);
+    }
+
+    public static Format ofValues(final Class<?> type, final Marks marks)
+    {
+        return new Format(type, marks, false);
+    }
+
+    public static Format ofKeys(final Class<?> type, final Marks marks)
+    {
+        return new Format(type, marks, true);
+    }
+
+    public int highestVersion()
+    {
+        return highestVersion;
+    }
+
+    /** Returns the length. Throws an {@link IllegalArgumentException} if the value has no encoding. */
+    public int encode(final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
+    {
+        final Output out = Output.open(buffer, offset, checked(version));
+        try
+        {
+            coder.write(out, Output.notNull(value));
+            return out.length();
+        }
+        catch (final Fault fault)
+        {
+            throw cannotEncode(fault);
+        }
+        finally
+        {
+            out.close();
+        }
+    }
+
+    /** Encodes the first components of a key. */
+    public byte[] prefix(final Object[] components)
+    {
+        if (!(coder instanceof final RecordCoder record))
+        {
+            throw cannotEncode(new Fault("only a record has a prefix. Encode whole keys as the ends of the range"));
+        }
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final Output out = Output.open(buffer, 0, highestVersion);
+        try
+        {
+            record.writePrefix(out, components);
+            return Arrays.copyOf(buffer.byteArray(), out.length());
+        }
+        catch (final Fault fault)
+        {
+            throw cannotEncode(fault);
+        }
+        finally
+        {
+            out.close();
+        }
+    }
+
+    /** Throws a {@link Fault} if the bytes are malformed. */
+    public Object decode(
+        final DirectBuffer buffer, final int offset, final int length, final int version, final boolean isLenient)
+    {
+        final Input in = Input.open(buffer, offset, length, checked(version), isLenient);
+        try
+        {
+            if (length > Limits.MAX_LENGTH)
+            {
+                throw new Fault(Limits.TOO_LONG);
+            }
+            final Object value = coder.read(in);
+            if (in.remaining() > 0)
+            {
+                throw in.fault("the value has ended, but bytes are left");
+            }
+            return value;
+        }
+        catch (final Fault fault)
+        {
+            throw fault.within(name);
+        }
+        finally
+        {
+            in.close();
+        }
+    }
+
+    private IllegalArgumentException cannotEncode(final Fault fault)
+    {
+        return new IllegalArgumentException("cannot encode " + name + fault.path() + ": " + fault.getMessage());
+    }
+
+    private static int checked(final int version)
+    {
+        if (version < 0)
+        {
+            throw new IllegalArgumentException("the version must be 0 or more, but is " + version);
+        }
+        return version;
+    }
+}

@@ -1,0 +1,260 @@
+package io.ukehi.internal.records;
+
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The position in the bytes of one value that is being decoded. Every read is checked against the end of the innermost
+ * record, so no length or count in the bytes is trusted.
+ */
+final class Input
+{
+    private static final ThreadLocal<Input> OWN = ThreadLocal.withInitial(Input::new);
+    private static final int SCRATCH_LENGTH = 256;
+
+    private final byte[] scratch = new byte[SCRATCH_LENGTH];
+    private DirectBuffer buffer;
+    private int start;
+    private int position;
+    private int limit;
+    private int version;
+    private int depth;
+    private int elements;
+    private boolean isLenient;
+
+    static Input open(
+        final DirectBuffer buffer, final int offset, final int length, final int version, final boolean isLenient)
+    {
+        if (offset < 0 || length < 0 || length > buffer.capacity() - offset)
+        {
+            throw new IndexOutOfBoundsException(
+                "offset " + offset + " and length " + length + " are not within " + buffer.capacity() + " bytes");
+        }
+        final Input own = OWN.get();
+        // The constructor of a record may itself use a codec.
+        final Input in = null == own.buffer ? own : new Input();
+        in.buffer = buffer;
+        in.start = offset;
+        in.position = offset;
+        in.limit = offset + length;
+        in.version = version;
+        in.depth = 0;
+        in.elements = 0;
+        in.isLenient = isLenient;
+        return in;
+    }
+
+    void close()
+    {
+        buffer = null;
+    }
+
+    int version()
+    {
+        return version;
+    }
+
+    int remaining()
+    {
+        return limit - position;
+    }
+
+    /** The reason must not mention names or versions, so that old and new members give the same one. */
+    Fault fault(final String reason)
+    {
+        return fault(reason, null);
+    }
+
+    Fault fault(final String reason, final Throwable cause)
+    {
+        return new Fault("after " + (position - start) + " bytes, " + reason, cause);
+    }
+
+    byte getByte()
+    {
+        return buffer.getByte(take(1));
+    }
+
+    /** A byte ahead of the position, which stays where it is. */
+    byte peek(final int distance)
+    {
+        require(distance + 1);
+        return buffer.getByte(position + distance);
+    }
+
+    boolean getFlag()
+    {
+        final byte flag = getByte();
+        if (0 != (flag & ~1))
+        {
+            throw fault("a flag is neither 0 nor 1");
+        }
+        return 1 == flag;
+    }
+
+    short getShort()
+    {
+        return buffer.getShort(take(Short.BYTES), BIG_ENDIAN);
+    }
+
+    int getInt()
+    {
+        return buffer.getInt(take(Integer.BYTES), BIG_ENDIAN);
+    }
+
+    long getLong()
+    {
+        return buffer.getLong(take(Long.BYTES), BIG_ENDIAN);
+    }
+
+    long getSigned(final long min, final long max)
+    {
+        final long zigzag = getVarint();
+        return within((zigzag >>> 1) ^ -(zigzag & 1), min, max);
+    }
+
+    int getUnsigned(final int max)
+    {
+        return (int)within(getVarint(), 0, max);
+    }
+
+    long within(final long number, final long min, final long max)
+    {
+        if (number < min || number > max)
+        {
+            throw fault("a number is not from " + min + " to " + max);
+        }
+        return number;
+    }
+
+    /** A length or a count, which cannot exceed the bytes that are left. */
+    int getLength()
+    {
+        final long length = getVarint();
+        if (length < 0 || length > remaining())
+        {
+            throw fault("a length or count of " + Long.toUnsignedString(length) + " exceeds the bytes that are left");
+        }
+        return (int)length;
+    }
+
+    byte[] getBytes(final int length)
+    {
+        final int index = take(length);
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(index, bytes);
+        return bytes;
+    }
+
+    String getString(final int length)
+    {
+        final int index = take(length);
+        final byte[] bytes = length <= SCRATCH_LENGTH ? scratch : new byte[length];
+        buffer.getBytes(index, bytes, 0, length);
+        return toString(bytes, length);
+    }
+
+    String toString(final byte[] bytes, final int length)
+    {
+        // The JDK's decoder is fast, and turns all invalid bytes into U+FFFD. But a valid string may contain that too.
+        final String text = new String(bytes, 0, length, UTF_8);
+        if (text.indexOf(0xFFFD) >= 0)
+        {
+            final byte[] again = text.getBytes(UTF_8);
+            if (!Arrays.equals(bytes, 0, length, again, 0, again.length))
+            {
+                throw fault("a string is not valid UTF-8");
+            }
+        }
+        return text;
+    }
+
+    /**
+     * Reads the count of a collection, and sets one byte aside for each element until {@link #beginElement()}. So
+     * nested collections cannot each claim the same bytes, and all their counts together stay within the length.
+     */
+    int beginCollection()
+    {
+        final int count = getLength();
+        elements += count;
+        if (elements > Limits.MAX_ELEMENTS)
+        {
+            throw fault(Limits.TOO_MANY);
+        }
+        limit -= count;
+        return count;
+    }
+
+    void beginElement()
+    {
+        limit++;
+    }
+
+    /** Reads the length of a record, and returns the argument for {@link #endRecord(int)}. */
+    int beginRecord()
+    {
+        if (++depth > Limits.MAX_DEPTH)
+        {
+            throw fault(Limits.TOO_DEEP);
+        }
+        final int length = getLength();
+        final int outerLimit = limit;
+        limit = position + length;
+        return outerLimit;
+    }
+
+    /** Called after the last component that the version knows. */
+    void endComponents()
+    {
+        if (position < limit && !isLenient)
+        {
+            throw fault("a record has more components than this version knows");
+        }
+        position = limit;
+    }
+
+    void endRecord(final int outerLimit)
+    {
+        depth--;
+        limit = outerLimit;
+    }
+
+    private long getVarint()
+    {
+        byte next = getByte();
+        long value = next & 0x7F;
+        for (int shift = 7; next < 0; shift += 7)
+        {
+            next = getByte();
+            if (0 == next)
+            {
+                throw fault("a number is not in its shortest form");
+            }
+            if (Long.SIZE - 1 == shift && 1 != next)
+            {
+                throw fault("a number has more than 64 bits");
+            }
+            value |= (long)(next & 0x7F) << shift;
+        }
+        return value;
+    }
+
+    private int take(final int length)
+    {
+        require(length);
+        final int index = position;
+        position = index + length;
+        return index;
+    }
+
+    private void require(final int length)
+    {
+        if (length > limit - position)
+        {
+            throw fault("the bytes end within a value");
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.ukehi.internal.records;
+
+import java.util.UUID;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Builds the coders of a key, whose bytes have the order of the values. Numbers have a fixed length, the highest byte
+ * first, and their sign bit inverted. Strings and arrays write a zero as {@code 00 FF}, and end with {@code 00 00}. So
+ * no value's bytes begin with another value's bytes, and a record can simply join its components.
+ */
+final class KeyFormat
+{
+    private static final int ESCAPED_ZERO = 0x00FF;
+    private static final int END = 0x0000;
+
+    private KeyFormat()
+    {
+    }
+
+    static Coder coderOf(final Shape shape, final String path)
+    {
+        return switch (shape)
+        {
+            case final Plain plain -> ofPlain(plain, path);
+            case final Shape.EnumOf constants ->
+            {
+                Derivation.requireOrderOfTags(constants, path);
+                yield new EnumCoder(constants, true);
+            }
+            case final Shape.RecordOf record -> ofRecord(record, path);
+            case final Shape.SealedOf members -> throw refusal(path, "a sealed interface");
+            case final Shape.OptionalOf optional -> throw refusal(path, "an Optional");
+            default -> throw refusal(path, "a collection");
+        };
+    }
+
+    private static Coder ofRecord(final Shape.RecordOf shape, final String path)
+    {
+        Derivation.requireNoAdditions(shape, path);
+        return new RecordCoder(false).bind(shape, component ->
+        {
+            final String at = path + "." + component.name();
+            if (component.shape().declarations().stream().anyMatch(within -> within == shape))
+            {
+                throw refusal(at, "a record that contains itself");
+            }
+            return coderOf(component.shape(), at);
+        });
+    }
+
+    private static Coder ofPlain(final Plain kind, final String path)
+    {
+        return switch (kind)
+        {
+            case BOOLEAN -> new PlainCoders.OfFlag(kind);
+            case BYTE, SHORT, CHAR, INT, LONG -> new OfInteger(kind);
+            case STRING -> new OfString();
+            case BYTES -> new OfBytes();
+            case INSTANT, DURATION -> new OfTime(kind);
+            case UUID -> new PlainCoders.OfUuid(Long.MIN_VALUE);
+            case FLOAT, DOUBLE, DECIMAL -> throw Derivation.refusal(
+                path, "a key cannot be or contain a " + kind.type.getSimpleName(), "Use a long of the smallest unit");
+        };
+    }
+
+    private static IllegalArgumentException refusal(final String path, final String what)
+    {
+        return Derivation.refusal(path, "a key cannot be or contain " + what,
+            "Use integers, booleans, strings, byte[], enumerations, Instant, Duration, UUID, or a record of these");
+    }
+
+    private record OfInteger(Plain kind) implements Coder.OfBits
+    {
+        @Override
+        public void writeBits(final Output out, final long bits)
+        {
+            switch (kind)
+            {
+                case BYTE -> out.putByte((int)bits ^ Byte.MIN_VALUE);
+                case SHORT -> out.putShort((int)bits ^ Short.MIN_VALUE);
+                case CHAR -> out.putShort((int)bits);
+                case INT -> out.putInt((int)bits ^ Integer.MIN_VALUE);
+                default -> out.putLong(bits ^ Long.MIN_VALUE);
+            }
+        }
+
+        @Override
+        public long readBits(final Input in)
+        {
+            return switch (kind)
+            {
+                case BYTE -> in.getByte() ^ Byte.MIN_VALUE;
+                case SHORT -> in.getShort() ^ Short.MIN_VALUE;
+                case CHAR -> Short.toUnsignedInt(in.getShort());
+                case INT -> in.getInt() ^ Integer.MIN_VALUE;
+                default -> in.getLong() ^ Long.MIN_VALUE;
+            };
+        }
+    }
+
+    private record OfTime(Plain kind) implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            out.putLong(PlainCoders.seconds(value) ^ Long.MIN_VALUE);
+            out.putInt(PlainCoders.nanos(value));
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return PlainCoders.time(
+                kind, in, in.getLong() ^ Long.MIN_VALUE, in.within(in.getInt(), 0, PlainCoders.MAX_NANOS));
+        }
+    }
+
+    private record OfString() implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            final String text = (String)value;
+            final long length = Output.utf8Length(text);
+            if (text.indexOf(0) >= 0)
+            {
+                writeEscaped(out, text.getBytes(UTF_8));
+                return;
+            }
+            out.putUtf8(text, length);
+            out.putShort(END);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            int length = 0;
+            while (0 != in.peek(length))
+            {
+                length++;
+            }
+            if (0 != in.peek(length + 1))
+            {
+                final byte[] bytes = readEscaped(in);
+                return in.toString(bytes, bytes.length);
+            }
+            final String text = in.getString(length);
+            in.getShort();
+            return text;
+        }
+    }
+
+    private record OfBytes() implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            writeEscaped(out, (byte[])value);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return readEscaped(in);
+        }
+    }
+
+    private static void writeEscaped(final Output out, final byte[] bytes)
+    {
+        for (final byte next : bytes)
+        {
+            if (0 == next)
+            {
+                out.putShort(ESCAPED_ZERO);
+            }
+            else
+            {
+                out.putByte(next);
+            }
+        }
+        out.putShort(END);
+    }
+
+    private static byte[] readEscaped(final Input in)
+    {
+        int length = 0;
+        for (int at = 0; 0 != in.peek(at) || 0 != in.peek(at + 1); length++)
+        {
+            at += 0 == in.peek(at) ? 2 : 1;
+        }
+        final byte[] bytes = new byte[length];
+        for (int i = 0; i < length; i++)
+        {
+            bytes[i] = in.getByte();
+            if (0 == bytes[i] && (byte)ESCAPED_ZERO != in.getByte())
+            {
+                throw in.fault("a zero in a key is followed by neither 00 nor FF");
+            }
+        }
+        in.getShort();
+        return bytes;
+    }
+}

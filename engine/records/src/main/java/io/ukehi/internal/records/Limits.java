@@ -1,0 +1,25 @@
+package io.ukehi.internal.records;
+
+/** The limits are part of the format: members with different limits would refuse different commands. */
+final class Limits
+{
+    static final int MAX_LENGTH = 16 * 1024 * 1024;
+    /** In all collections of a value together. An element of one byte can take dozens of bytes on the heap. */
+    static final int MAX_ELEMENTS = 1024 * 1024;
+    /** Types can recur only through records, so the depth of records bounds the stack. */
+    static final int MAX_DEPTH = 100;
+    /** Adding 1 to 1E+999999999 would take minutes and gigabytes. */
+    static final int MAX_SCALE = 1000;
+    static final int MAX_UNSCALED_LENGTH = 512;
+    static final int MAX_TAG = 0xFFFF;
+    /** A method handle has fewer than 255 slots for arguments, and a long takes two. */
+    static final int MAX_COMPONENTS = 120;
+
+    static final String TOO_LONG = "the value has more than " + MAX_LENGTH + " bytes";
+    static final String TOO_MANY = "the collections have more than " + MAX_ELEMENTS + " elements together";
+    static final String TOO_DEEP = "the records are nested more than " + MAX_DEPTH + " deep";
+
+    private Limits()
+    {
+    }
+}

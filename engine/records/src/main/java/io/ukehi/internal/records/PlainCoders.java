@@ -1,0 +1,230 @@
+package io.ukehi.internal.records;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+
+/** The coders of the plain types in values. The manual's page "Record format" has the table of their bytes. */
+final class PlainCoders
+{
+    static final int MAX_NANOS = 999_999_999;
+
+    private PlainCoders()
+    {
+    }
+
+    static Coder of(final Plain kind)
+    {
+        return switch (kind)
+        {
+            case BOOLEAN -> new OfFlag(kind);
+            case BYTE, FLOAT, DOUBLE, CHAR -> new OfOtherBits(kind);
+            case SHORT -> new OfInteger(kind, Short.MIN_VALUE, Short.MAX_VALUE);
+            case INT -> new OfInteger(kind, Integer.MIN_VALUE, Integer.MAX_VALUE);
+            case LONG -> new OfInteger(kind, Long.MIN_VALUE, Long.MAX_VALUE);
+            case STRING -> new OfString();
+            case BYTES -> new OfBytes();
+            case INSTANT, DURATION -> new OfTime(kind);
+            case UUID -> new OfUuid(0);
+            case DECIMAL -> new OfDecimal();
+        };
+    }
+
+    record OfFlag(Plain kind) implements Coder.OfBits
+    {
+        @Override
+        public void writeBits(final Output out, final long bits)
+        {
+            out.putByte((int)bits);
+        }
+
+        @Override
+        public long readBits(final Input in)
+        {
+            return in.getFlag() ? 1 : 0;
+        }
+    }
+
+    private record OfInteger(Plain kind, long min, long max) implements Coder.OfBits
+    {
+        @Override
+        public void writeBits(final Output out, final long bits)
+        {
+            out.putSigned(bits);
+        }
+
+        @Override
+        public long readBits(final Input in)
+        {
+            return in.getSigned(min, max);
+        }
+    }
+
+    private record OfOtherBits(Plain kind) implements Coder.OfBits
+    {
+        @Override
+        public void writeBits(final Output out, final long bits)
+        {
+            switch (kind)
+            {
+                case BYTE -> out.putByte((int)bits);
+                case CHAR -> out.putUnsigned(bits);
+                case FLOAT -> out.putInt((int)bits);
+                default -> out.putLong(bits);
+            }
+        }
+
+        @Override
+        public long readBits(final Input in)
+        {
+            final long bits = switch (kind)
+            {
+                case BYTE -> in.getByte();
+                case CHAR -> in.getUnsigned(Character.MAX_VALUE);
+                case FLOAT -> in.getInt();
+                default -> in.getLong();
+            };
+            if (Plain.FLOAT == kind && bits != Float.floatToIntBits(Float.intBitsToFloat((int)bits)) ||
+                Plain.DOUBLE == kind && bits != Double.doubleToLongBits(Double.longBitsToDouble(bits)))
+            {
+                throw in.fault("a NaN does not have Java's canonical bits");
+            }
+            return bits;
+        }
+    }
+
+    private record OfString() implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            final String text = (String)value;
+            final long length = Output.utf8Length(text);
+            out.putUnsigned(length);
+            out.putUtf8(text, length);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return in.getString(in.getLength());
+        }
+    }
+
+    private record OfBytes() implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            final byte[] bytes = (byte[])value;
+            out.putUnsigned(bytes.length);
+            out.putBytes(bytes);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return in.getBytes(in.getLength());
+        }
+
+        @Override
+        public boolean isDefault(final Object value, final Object defaultValue)
+        {
+            return 0 == ((byte[])value).length;
+        }
+    }
+
+    private record OfTime(Plain kind) implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            out.putSigned(seconds(value));
+            out.putUnsigned(nanos(value));
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return time(kind, in, in.getSigned(Long.MIN_VALUE, Long.MAX_VALUE), in.getUnsigned(MAX_NANOS));
+        }
+    }
+
+    static long seconds(final Object time)
+    {
+        return time instanceof final Instant instant ? instant.getEpochSecond() : ((Duration)time).getSeconds();
+    }
+
+    static int nanos(final Object time)
+    {
+        return time instanceof final Instant instant ? instant.getNano() : ((Duration)time).getNano();
+    }
+
+    static Object time(final Plain kind, final Input in, final long seconds, final long nanos)
+    {
+        return Plain.DURATION == kind ? Duration.ofSeconds(seconds, nanos) : Instant.ofEpochSecond(
+            in.within(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()), nanos);
+    }
+
+    /** @param inverted the bits to invert in each half. A key inverts the sign bit. */
+    record OfUuid(long inverted) implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            out.putLong(((UUID)value).getMostSignificantBits() ^ inverted);
+            out.putLong(((UUID)value).getLeastSignificantBits() ^ inverted);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            return new UUID(in.getLong() ^ inverted, in.getLong() ^ inverted);
+        }
+    }
+
+    private record OfDecimal() implements Coder
+    {
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            final BigDecimal decimal = (BigDecimal)value;
+            final BigInteger unscaled = decimal.unscaledValue();
+            if (Math.abs((long)decimal.scale()) > Limits.MAX_SCALE ||
+                unscaled.bitLength() >= Limits.MAX_UNSCALED_LENGTH * Byte.SIZE)
+            {
+                throw new Fault("the decimal has the scale " + decimal.scale() + " and " + unscaled.bitLength() +
+                    " bits. Round it to a scale from -" + Limits.MAX_SCALE + " to " + Limits.MAX_SCALE +
+                    " and fewer than " + Limits.MAX_UNSCALED_LENGTH * Byte.SIZE + " bits");
+            }
+            final byte[] bytes = unscaled.toByteArray();
+            out.putSigned(decimal.scale());
+            out.putUnsigned(bytes.length);
+            out.putBytes(bytes);
+        }
+
+        @Override
+        public Object read(final Input in)
+        {
+            final int scale = (int)in.getSigned(-Limits.MAX_SCALE, Limits.MAX_SCALE);
+            final int length = (int)in.within(in.getLength(), 1, Limits.MAX_UNSCALED_LENGTH);
+            // The first byte is needless if it only repeats the sign of the second.
+            if (length > 1 && in.peek(0) == in.peek(1) >> 7)
+            {
+                throw in.fault("a decimal is not in its shortest form");
+            }
+            if (length > Long.BYTES)
+            {
+                return new BigDecimal(new BigInteger(in.getBytes(length)), scale);
+            }
+            long unscaled = in.getByte();
+            for (int i = 1; i < length; i++)
+            {
+                unscaled = unscaled << Byte.SIZE | Byte.toUnsignedInt(in.getByte());
+            }
+            return BigDecimal.valueOf(unscaled, scale);
+        }
+    }
+}

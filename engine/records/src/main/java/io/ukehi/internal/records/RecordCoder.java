@@ -1,0 +1,137 @@
+package io.ukehi.internal.records;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.function.Function;
+import org.agrona.LangUtil;
+
+/**
+ * Writes and reads a record. In a key, a record is only its components. In a value it is framed:
+ * <pre>
+ * | length of the rest | component 1 | component 2 | ... | the last component that is not its default |
+ * </pre>
+ * The defaults at the end are left out. So a value keeps its bytes when its record gains a component, and no bytes need
+ * to say which version wrote them. The length lets an old client skip the components that it does not know.
+ */
+final class RecordCoder implements Coder
+{
+    private final boolean isFramed;
+    private ComponentCoder[] components;
+    /** Reads all components and calls the constructor, without an array or boxes in between. */
+    private MethodHandle reader;
+
+    RecordCoder(final boolean isFramed)
+    {
+        this.isFramed = isFramed;
+    }
+
+    /** Completes this coder. It is a second step, because a component's coder may refer to this one. */
+    RecordCoder bind(final Shape.RecordOf shape, final Function<Shape.Component, Coder> coders)
+    {
+        final int count = shape.components().size();
+        components = new ComponentCoder[count];
+        final MethodHandle[] readers = new MethodHandle[count];
+        try
+        {
+            for (int i = 0; i < count; i++)
+            {
+                final Shape.Component component = shape.components().get(i);
+                components[i] = ComponentCoder.of(component, coders.apply(component), isFramed, count - 1 == i);
+                readers[i] = components[i].reader();
+            }
+            final MethodHandles.Lookup lookup = MethodHandles.lookup();
+            final MethodHandle constructor = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
+            final MethodHandle guarded = MethodHandles.catchException(
+                constructor.asType(constructor.type().changeReturnType(Object.class)),
+                Exception.class,
+                lookup.findStatic(RecordCoder.class, "refused", MethodType.methodType(Object.class, Exception.class)));
+            // The filters run from left to right, and all get the same input.
+            reader = MethodHandles.permuteArguments(
+                MethodHandles.filterArguments(guarded, 0, readers),
+                MethodType.methodType(Object.class, Input.class),
+                new int[count]);
+            return this;
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new IllegalStateException("cannot bind the accessors and the constructor of " + shape.type(), ex);
+        }
+    }
+
+    /** An {@link Error} does not come here: it may be one member's alone, so it says nothing about the bytes. */
+    private static Object refused(final Exception cause)
+    {
+        throw new Fault("the constructor of a record refuses its components", cause);
+    }
+
+    @Override
+    public void write(final Output out, final Object value)
+    {
+        if (!isFramed)
+        {
+            writeFirst(components.length, out, value);
+            return;
+        }
+        int count = components.length;
+        while (count > 0 &&
+            (components[count - 1].since() > out.version() || components[count - 1].hasDefaultIn(value)))
+        {
+            count--;
+        }
+        final int lengthIndex = out.beginRecord();
+        writeFirst(count, out, value);
+        out.endRecord(lengthIndex);
+    }
+
+    private void writeFirst(final int count, final Output out, final Object record)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            components[i].write(out, record);
+        }
+    }
+
+    void writePrefix(final Output out, final Object[] values)
+    {
+        if (values.length > components.length)
+        {
+            throw new Fault(
+                "the prefix has " + values.length + " values. Pass at most the " + components.length + " components");
+        }
+        for (int i = 0; i < values.length; i++)
+        {
+            components[i].writeGiven(out, values[i]);
+        }
+    }
+
+    @Override
+    public Object read(final Input in)
+    {
+        if (!isFramed)
+        {
+            return construct(in);
+        }
+        final int outerLimit = in.beginRecord();
+        if (0 == components.length)
+        {
+            in.endComponents();
+        }
+        final Object record = construct(in);
+        in.endRecord(outerLimit);
+        return record;
+    }
+
+    private Object construct(final Input in)
+    {
+        try
+        {
+            return (Object)reader.invokeExact(in);
+        }
+        catch (final Throwable ex)
+        {
+            LangUtil.rethrowUnchecked(ex);
+            return null;
+        }
+    }
+}

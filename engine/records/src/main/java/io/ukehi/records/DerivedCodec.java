@@ -1,0 +1,90 @@
+package io.ukehi.records;
+
+import io.ukehi.internal.records.Fault;
+import io.ukehi.internal.records.Format;
+import io.ukehi.internal.records.Marks;
+import java.lang.reflect.AnnotatedElement;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Gives a {@link Format} the types of the API, which the internal package does not know. */
+class DerivedCodec<T> implements Codec<T>
+{
+    static final Marks MARKS = new Marks()
+    {
+        @Override
+        public Integer tag(final AnnotatedElement element)
+        {
+            final Tag tag = element.getAnnotation(Tag.class);
+            return null == tag ? null : tag.value();
+        }
+
+        @Override
+        public Integer since(final AnnotatedElement element)
+        {
+            final Since since = element.getAnnotation(Since.class);
+            return null == since ? null : since.value();
+        }
+    };
+
+    /** The JIT compiles the method handles of each codec anew, so all users of a type share one codec. */
+    private static final ClassValue<Codec<?>> CODECS = new ClassValue<>()
+    {
+        @Override
+        protected Codec<?> computeValue(final Class<?> type)
+        {
+            return new DerivedCodec<>(Format.ofValues(type, MARKS), false);
+        }
+    };
+
+    final Format format;
+    private final boolean isLenient;
+
+    DerivedCodec(final Format format, final boolean isLenient)
+    {
+        this.format = format;
+        this.isLenient = isLenient;
+    }
+
+    @SuppressWarnings("unchecked")
+    static <T> Codec<T> ofValues(final Class<T> type)
+    {
+        return (Codec<T>)CODECS.get(type);
+    }
+
+    @Override
+    public int encode(final T value, final MutableDirectBuffer buffer, final int offset, final int version)
+    {
+        return format.encode(value, buffer, offset, version);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public T decode(final DirectBuffer buffer, final int offset, final int length, final int version)
+    {
+        try
+        {
+            return (T)format.decode(buffer, offset, length, version, isLenient);
+        }
+        catch (final Fault fault)
+        {
+            final Throwable cause = fault.getCause();
+            throw new MalformedBytesException(
+                "cannot decode " + fault.path() + ": " + fault.getMessage() + (null == cause ? "" : ": " + cause),
+                fault.getMessage(),
+                cause);
+        }
+    }
+
+    @Override
+    public int highestVersion()
+    {
+        return format.highestVersion();
+    }
+
+    @Override
+    public Codec<T> lenient()
+    {
+        return isLenient ? this : new DerivedCodec<>(format, true);
+    }
+}
