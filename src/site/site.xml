@@ -53,6 +53,7 @@
             <item name="Messages" href="messages.html"/>
             <item name="Log format" href="wal-format.html"/>
             <item name="Snapshot format" href="snapshot-format.html"/>
+            <item name="Record format" href="record-format.html"/>
         </menu>
         <menu name="Internals">
             <item name="Contributing" href="contributing.html"/>
