@@ -123,6 +123,20 @@ class CodecPropertiesTest
     }
 
     @Test
+    void shouldEncodeValuesOfAnyLengthOneAfterTheOther()
+    {
+        final Codec<Transfer> codec = Codec.of(Transfer.class);
+        for (final int around : new int[]{1 << 16, 1 << 7, 1 << 14, 1 << 8})
+        {
+            for (int length = around - 12; length < around + 3; length++)
+            {
+                final Transfer value = new Transfer("a".repeat(length), "\u00e9", length % 2);
+                assertEquals(value, codec.decode(codec.encode(value)));
+            }
+        }
+    }
+
+    @Test
     void shouldServeSeveralThreadsAtOnce() throws Exception
     {
         final Codec<Transfer> codec = Codec.of(Transfer.class);

@@ -29,6 +29,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,15 +275,20 @@ class FormatTest
     }
 
     @Test
-    void shouldLimitTheDepthAlikeInBothDirections()
+    void shouldLimitTheDepthAlikeInBothDirections() throws Exception
     {
         Chain chain = new Chain(Optional.empty());
         for (int depth = 1; depth < 100; depth++)
         {
             chain = new Chain(Optional.of(chain));
         }
+        final Chain longest = chain;
         final byte[] deepest = Codec.of(Chain.class).encode(chain);
-        assertEquals(chain, Codec.of(Chain.class).decode(deepest));
+        final FutureTask<Chain> both =
+            new FutureTask<>(() -> Codec.of(Chain.class).decode(Codec.of(Chain.class).encode(longest)));
+        // A quarter of the usual stack.
+        new Thread(null, both, "small stack", 256 * 1024).start();
+        assertEquals(chain, both.get());
         assertEquals("cannot encode Chain" + ".next".repeat(100) + ": the records are nested more than 100 deep. " +
             "Use a List in place of a long chain", unwritable(Chain.class, new Chain(Optional.of(chain))));
         assertTrue(malformed(Chain.class, framed(join(bytes("01"), deepest))).reason().endsWith("more than 100 deep"));

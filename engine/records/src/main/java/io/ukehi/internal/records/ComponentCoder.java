@@ -3,7 +3,6 @@ package io.ukehi.internal.records;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import org.agrona.LangUtil;
 
 /**
  * Writes and reads one component of a record. It is a record itself, because the JIT takes the fields of a record for
@@ -69,26 +68,44 @@ record ComponentCoder(
         return MethodHandles.explicitCastArguments(read, MethodType.methodType(type, Input.class));
     }
 
-    void write(final Output out, final Object record)
+    /** A handle that takes an {@link Output} and the record, and writes this component. */
+    MethodHandle writer() throws ReflectiveOperationException
     {
-        try
+        final boolean isPrimitive = type.isPrimitive();
+        return MethodHandles.lookup().bind(
+            this, isPrimitive ? "writeBits" : "write", MethodType.methodType(void.class, Output.class, Object.class));
+    }
+
+    void writeBits(final Output out, final Object record) throws Throwable
+    {
+        if (since <= out.version())
         {
-            if (type.isPrimitive())
+            final long bits = (long)accessor.invokeExact(record);
+            ((Coder.OfBits)coder).writeBits(out, bits);
+            if (0 != bits)
             {
-                ((Coder.OfBits)coder).writeBits(out, (long)accessor.invokeExact(record));
-            }
-            else
-            {
-                coder.write(out, Output.notNull((Object)accessor.invokeExact(record)));
+                out.keep();
             }
         }
-        catch (final Fault fault)
+    }
+
+    void write(final Output out, final Object record) throws Throwable
+    {
+        if (since <= out.version())
         {
-            throw fault.within("." + name);
-        }
-        catch (final Throwable ex)
-        {
-            LangUtil.rethrowUnchecked(ex);
+            final Object value = (Object)accessor.invokeExact(record);
+            try
+            {
+                coder.write(out, Output.notNull(value));
+            }
+            catch (final Fault fault)
+            {
+                throw fault.within("." + name);
+            }
+            if (!isDefault(value))
+            {
+                out.keep();
+            }
         }
     }
 
@@ -108,21 +125,6 @@ record ComponentCoder(
         catch (final Fault fault)
         {
             throw fault.within("." + name);
-        }
-    }
-
-    boolean hasDefaultIn(final Object record)
-    {
-        try
-        {
-            return type.isPrimitive() ?
-                0 == (long)accessor.invokeExact(record) :
-                null != defaultValue && isDefault((Object)accessor.invokeExact(record));
-        }
-        catch (final Throwable ex)
-        {
-            LangUtil.rethrowUnchecked(ex);
-            return false;
         }
     }
 
@@ -192,6 +194,6 @@ record ComponentCoder(
 
     private boolean isDefault(final Object value)
     {
-        return null != defaultValue && null != value && coder.isDefault(value, defaultValue);
+        return null != defaultValue && coder.isDefault(value, defaultValue);
     }
 }

@@ -128,11 +128,10 @@ final class ContainerCoders
             return Collections.unmodifiableNavigableSet(set);
         }
 
-        /** An empty set with a comparator is no default, so that it is refused as early as a full one. */
         @Override
         public boolean isDefault(final Object value, final Object defaultValue)
         {
-            return ((SortedSet<?>)value).isEmpty() && isNatural(((SortedSet<?>)value).comparator());
+            return ((SortedSet<?>)value).isEmpty();
         }
     }
 
@@ -187,7 +186,7 @@ final class ContainerCoders
         @Override
         public boolean isDefault(final Object value, final Object defaultValue)
         {
-            return ((SortedMap<?, ?>)value).isEmpty() && isNatural(((SortedMap<?, ?>)value).comparator());
+            return ((SortedMap<?, ?>)value).isEmpty();
         }
     }
 
@@ -215,14 +214,9 @@ final class ContainerCoders
         }
     }
 
-    private static boolean isNatural(final Comparator<?> comparator)
-    {
-        return null == comparator || Comparator.naturalOrder() == comparator;
-    }
-
     private static void requireNatural(final Comparator<?> comparator)
     {
-        if (!isNatural(comparator))
+        if (null != comparator && Comparator.naturalOrder() != comparator)
         {
             throw new Fault("it has a comparator, which the bytes cannot keep. Use the natural order, or a List");
         }

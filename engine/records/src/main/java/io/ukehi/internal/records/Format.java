@@ -1,6 +1,7 @@
 package io.ukehi.internal.records;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -41,11 +42,11 @@ public final class Format
     /** Returns the length. Throws an {@link IllegalArgumentException} if the value has no encoding. */
     public int encode(final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
     {
-        final Output out = Output.open(buffer, offset, checked(version));
+        final Output out = Output.open(checked(version));
         try
         {
             coder.write(out, Output.notNull(value));
-            return out.length();
+            return out.copyTo(buffer, offset);
         }
         catch (final Fault fault)
         {
@@ -65,11 +66,12 @@ public final class Format
             throw cannotEncode(new Fault("only a record has a prefix. Encode whole keys as the ends of the range"));
         }
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final Output out = Output.open(buffer, 0, highestVersion);
+        final Output out = Output.open(highestVersion);
         try
         {
             record.writePrefix(out, components);
-            return Arrays.copyOf(buffer.byteArray(), out.length());
+            final int length = out.copyTo(buffer, 0);
+            return Arrays.copyOf(buffer.byteArray(), length);
         }
         catch (final Fault fault)
         {
@@ -85,13 +87,14 @@ public final class Format
     public Object decode(
         final DirectBuffer buffer, final int offset, final int length, final int version, final boolean isLenient)
     {
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (length > Limits.MAX_LENGTH)
+        {
+            throw new Fault(Limits.TOO_LONG).within(name);
+        }
         final Input in = Input.open(buffer, offset, length, checked(version), isLenient);
         try
         {
-            if (length > Limits.MAX_LENGTH)
-            {
-                throw new Fault(Limits.TOO_LONG);
-            }
             final Object value = coder.read(in);
             if (in.remaining() > 0)
             {

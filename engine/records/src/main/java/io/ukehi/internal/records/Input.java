@@ -1,9 +1,9 @@
 package io.ukehi.internal.records;
 
 import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -13,43 +13,41 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 final class Input
 {
     private static final ThreadLocal<Input> OWN = ThreadLocal.withInitial(Input::new);
-    private static final int SCRATCH_LENGTH = 256;
 
-    private final byte[] scratch = new byte[SCRATCH_LENGTH];
-    private DirectBuffer buffer;
-    private int start;
+    private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
     private int position;
     private int limit;
     private int version;
     private int depth;
     private int elements;
     private boolean isLenient;
+    private boolean isOpen;
 
+    /** One copy of all bytes costs less than a call of the buffer for each of them. */
     static Input open(
         final DirectBuffer buffer, final int offset, final int length, final int version, final boolean isLenient)
     {
-        if (offset < 0 || length < 0 || length > buffer.capacity() - offset)
-        {
-            throw new IndexOutOfBoundsException(
-                "offset " + offset + " and length " + length + " are not within " + buffer.capacity() + " bytes");
-        }
         final Input own = OWN.get();
         // The constructor of a record may itself use a codec.
-        final Input in = null == own.buffer ? own : new Input();
-        in.buffer = buffer;
-        in.start = offset;
-        in.position = offset;
-        in.limit = offset + length;
+        final Input in = own.isOpen || length > Limits.KEPT_ARRAY_LENGTH ? new Input() : own;
+        if (length > in.bytes.length)
+        {
+            in.bytes = new byte[in == own ? BitUtil.findNextPositivePowerOfTwo(length) : length];
+        }
+        buffer.getBytes(offset, in.bytes, 0, length);
+        in.position = 0;
+        in.limit = length;
         in.version = version;
         in.depth = 0;
         in.elements = 0;
         in.isLenient = isLenient;
+        in.isOpen = true;
         return in;
     }
 
     void close()
     {
-        buffer = null;
+        isOpen = false;
     }
 
     int version()
@@ -70,19 +68,19 @@ final class Input
 
     Fault fault(final String reason, final Throwable cause)
     {
-        return new Fault("after " + (position - start) + " bytes, " + reason, cause);
+        return new Fault("after " + position + " bytes, " + reason, cause);
     }
 
     byte getByte()
     {
-        return buffer.getByte(take(1));
+        return bytes[take(1)];
     }
 
     /** A byte ahead of the position, which stays where it is. */
     byte peek(final int distance)
     {
         require(distance + 1);
-        return buffer.getByte(position + distance);
+        return bytes[position + distance];
     }
 
     boolean getFlag()
@@ -95,19 +93,31 @@ final class Input
         return 1 == flag;
     }
 
+    /** A number of up to eight bytes in two's complement, with its highest byte first. */
+    long getFixed(final int length)
+    {
+        final int index = take(length);
+        long value = bytes[index];
+        for (int i = 1; i < length; i++)
+        {
+            value = value << Byte.SIZE | Byte.toUnsignedInt(bytes[index + i]);
+        }
+        return value;
+    }
+
     short getShort()
     {
-        return buffer.getShort(take(Short.BYTES), BIG_ENDIAN);
+        return (short)getFixed(Short.BYTES);
     }
 
     int getInt()
     {
-        return buffer.getInt(take(Integer.BYTES), BIG_ENDIAN);
+        return (int)getFixed(Integer.BYTES);
     }
 
     long getLong()
     {
-        return buffer.getLong(take(Long.BYTES), BIG_ENDIAN);
+        return getFixed(Long.BYTES);
     }
 
     long getSigned(final long min, final long max)
@@ -144,27 +154,22 @@ final class Input
     byte[] getBytes(final int length)
     {
         final int index = take(length);
-        final byte[] bytes = new byte[length];
-        buffer.getBytes(index, bytes);
-        return bytes;
+        return Arrays.copyOfRange(bytes, index, index + length);
     }
 
     String getString(final int length)
     {
-        final int index = take(length);
-        final byte[] bytes = length <= SCRATCH_LENGTH ? scratch : new byte[length];
-        buffer.getBytes(index, bytes, 0, length);
-        return toString(bytes, length);
+        return toString(bytes, take(length), length);
     }
 
-    String toString(final byte[] bytes, final int length)
+    String toString(final byte[] utf8, final int index, final int length)
     {
         // The JDK's decoder is fast, and turns all invalid bytes into U+FFFD. But a valid string may contain that too.
-        final String text = new String(bytes, 0, length, UTF_8);
+        final String text = new String(utf8, index, length, UTF_8);
         if (text.indexOf(0xFFFD) >= 0)
         {
             final byte[] again = text.getBytes(UTF_8);
-            if (!Arrays.equals(bytes, 0, length, again, 0, again.length))
+            if (!Arrays.equals(utf8, index, index + length, again, 0, again.length))
             {
                 throw fault("a string is not valid UTF-8");
             }

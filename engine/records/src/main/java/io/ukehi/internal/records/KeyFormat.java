@@ -2,8 +2,6 @@ package io.ukehi.internal.records;
 
 import java.util.UUID;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /**
  * Builds the coders of a key, whose bytes have the order of the values. Numbers have a fixed length, the highest byte
  * first, and their sign bit inverted. Strings and arrays write a zero as {@code 00 FF}, and end with {@code 00 00}. So
@@ -122,13 +120,14 @@ final class KeyFormat
         public void write(final Output out, final Object value)
         {
             final String text = (String)value;
-            final long length = Output.utf8Length(text);
-            if (text.indexOf(0) >= 0)
+            int from = 0;
+            for (int zero = text.indexOf(0); zero >= 0; zero = text.indexOf(0, from))
             {
-                writeEscaped(out, text.getBytes(UTF_8));
-                return;
+                out.putUtf8(text, from, zero);
+                out.putShort(ESCAPED_ZERO);
+                from = zero + 1;
             }
-            out.putUtf8(text, length);
+            out.putUtf8(text, from, text.length());
             out.putShort(END);
         }
 
@@ -143,7 +142,7 @@ final class KeyFormat
             if (0 != in.peek(length + 1))
             {
                 final byte[] bytes = readEscaped(in);
-                return in.toString(bytes, bytes.length);
+                return in.toString(bytes, 0, bytes.length);
             }
             final String text = in.getString(length);
             in.getShort();
@@ -156,7 +155,18 @@ final class KeyFormat
         @Override
         public void write(final Output out, final Object value)
         {
-            writeEscaped(out, (byte[])value);
+            for (final byte next : (byte[])value)
+            {
+                if (0 == next)
+                {
+                    out.putShort(ESCAPED_ZERO);
+                }
+                else
+                {
+                    out.putByte(next);
+                }
+            }
+            out.putShort(END);
         }
 
         @Override
@@ -164,22 +174,6 @@ final class KeyFormat
         {
             return readEscaped(in);
         }
-    }
-
-    private static void writeEscaped(final Output out, final byte[] bytes)
-    {
-        for (final byte next : bytes)
-        {
-            if (0 == next)
-            {
-                out.putShort(ESCAPED_ZERO);
-            }
-            else
-            {
-                out.putByte(next);
-            }
-        }
-        out.putShort(END);
     }
 
     private static byte[] readEscaped(final Input in)

@@ -15,6 +15,10 @@ final class Limits
     /** A method handle has fewer than 255 slots for arguments, and a long takes two. */
     static final int MAX_COMPONENTS = 120;
 
+    /** The lengths of the arrays that a thread uses for encoding and decoding. They do not affect the format. */
+    static final int FIRST_ARRAY_LENGTH = 256;
+    static final int KEPT_ARRAY_LENGTH = 64 * 1024;
+
     static final String TOO_LONG = "the value has more than " + MAX_LENGTH + " bytes";
     static final String TOO_MANY = "the collections have more than " + MAX_ELEMENTS + " elements together";
     static final String TOO_DEEP = "the records are nested more than " + MAX_DEPTH + " deep";

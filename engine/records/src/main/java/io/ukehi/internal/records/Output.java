@@ -1,52 +1,64 @@
 package io.ukehi.internal.records;
 
-import java.util.Objects;
+import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.MutableDirectBuffer;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 /**
- * The position in the bytes of one value that is being encoded. It enforces the same limits as {@link Input}, and never
- * touches a byte beyond the final length.
+ * The bytes of one value that is being encoded. It enforces the same limits as {@link Input}. The bytes gather in an
+ * array of the thread, where records can still shrink and move, and reach the caller's buffer in one copy.
  */
 final class Output
 {
     private static final ThreadLocal<Output> OWN = ThreadLocal.withInitial(Output::new);
+    /** The defaults at the end of a record are written first, and taken back later. */
+    private static final int MAX_CAPACITY = Limits.MAX_LENGTH + Limits.MAX_COMPONENTS * Long.BYTES;
 
-    private MutableDirectBuffer buffer;
-    private int start;
+    private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
     private int position;
+    /** The end of the last component that is not its default. */
+    private int kept;
     private int version;
     private int depth;
     private int elements;
+    private boolean isOpen;
 
-    static Output open(final MutableDirectBuffer buffer, final int offset, final int version)
+    static Output open(final int version)
     {
         final Output own = OWN.get();
         // The accessor of a record may itself use a codec.
-        final Output out = null == own.buffer ? own : new Output();
-        out.buffer = Objects.requireNonNull(buffer, "buffer");
-        out.start = offset;
-        out.position = offset;
+        final Output out = own.isOpen ? new Output() : own;
+        out.position = 0;
         out.version = version;
         out.depth = 0;
         out.elements = 0;
+        out.isOpen = true;
         return out;
+    }
+
+    /** Returns the length. */
+    int copyTo(final MutableDirectBuffer buffer, final int offset)
+    {
+        if (position > Limits.MAX_LENGTH)
+        {
+            throw tooLong();
+        }
+        buffer.putBytes(offset, bytes, 0, position);
+        return position;
     }
 
     void close()
     {
-        buffer = null;
+        isOpen = false;
+        if (bytes.length > Limits.KEPT_ARRAY_LENGTH)
+        {
+            bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
+        }
     }
 
     int version()
     {
         return version;
-    }
-
-    int length()
-    {
-        return position - start;
     }
 
     static Object notNull(final Object value)
@@ -69,22 +81,23 @@ final class Output
 
     void putByte(final int value)
     {
-        buffer.putByte(claim(1), (byte)value);
+        final int index = claim(1);
+        bytes[index] = (byte)value;
     }
 
     void putShort(final int value)
     {
-        buffer.putShort(claim(Short.BYTES), (short)value, BIG_ENDIAN);
+        putFixed(value, Short.BYTES);
     }
 
     void putInt(final int value)
     {
-        buffer.putInt(claim(Integer.BYTES), value, BIG_ENDIAN);
+        putFixed(value, Integer.BYTES);
     }
 
     void putLong(final long value)
     {
-        buffer.putLong(claim(Long.BYTES), value, BIG_ENDIAN);
+        putFixed(value, Long.BYTES);
     }
 
     void putSigned(final long value)
@@ -97,48 +110,47 @@ final class Output
         putVarint(claim(varintLength(value)), value);
     }
 
-    void putBytes(final byte[] bytes)
+    void putBytes(final byte[] source)
     {
-        buffer.putBytes(claim(bytes.length), bytes);
+        final int index = claim(source.length);
+        System.arraycopy(source, 0, bytes, index, source.length);
     }
 
-    /** The length of a string in UTF-8. */
-    static long utf8Length(final String text)
+    /** Writes a part of a string in UTF-8, without its length. */
+    void putUtf8(final String text, final int from, final int to)
     {
-        long length = text.length();
-        for (int i = 0; i < text.length(); i++)
+        final int length = to - from;
+        final int start = claim(length);
+        final byte[] target = bytes;
+        int allBits = 0;
+        for (int i = 0; i < length; i++)
         {
-            final char c = text.charAt(i);
-            if (c >= 0x80)
-            {
-                length += c < 0x800 ? 1 : 2;
-                if (Character.isSurrogate(c) && !Character.isSupplementaryCodePoint(text.codePointAt(i++)))
-                {
-                    throw new Fault("the string has an unpaired surrogate at index " + (i - 1) +
-                        ". Do not cut a string within a character, and use byte[] for what is no text");
-                }
-            }
+            final char c = text.charAt(from + i);
+            allBits |= c;
+            target[start + i] = (byte)c;
         }
-        return length;
+        if (allBits >= 0x80)
+        {
+            position = start;
+            putCodePoints(text, from, to);
+        }
     }
 
-    /** Writes a string without its length, which must be the result of {@link #utf8Length(String)}. */
-    void putUtf8(final String text, final long length)
+    private void putCodePoints(final String text, final int from, final int to)
     {
-        int index = claim(length);
-        if (length == text.length())
-        {
-            buffer.putStringWithoutLengthAscii(index, text);
-            return;
-        }
-        for (int i = 0; i < text.length(); i++)
+        for (int i = from; i < to; i++)
         {
             final int point = text.codePointAt(i);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE)
+            {
+                throw new Fault("the string has an unpaired surrogate at index " + i +
+                    ". Do not cut a string within a character, and use byte[] for what is no text");
+            }
             final int further = point < 0x80 ? 0 : point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-            buffer.putByte(index++, (byte)(0 == further ? point : 0xFF80 >> further | point >> 6 * further));
+            putByte(0 == further ? point : 0xFF80 >> further | point >> 6 * further);
             for (int shift = 6 * (further - 1); shift >= 0; shift -= 6)
             {
-                buffer.putByte(index++, (byte)(0x80 | point >> shift & 0x3F));
+                putByte(0x80 | point >> shift & 0x3F);
             }
             i += Character.charCount(point) - 1;
         }
@@ -154,30 +166,58 @@ final class Output
         putUnsigned(count);
     }
 
-    /** Leaves one byte for the length of a record, and returns the argument for {@link #endRecord(int)}. */
+    /** Leaves one byte for the length of what follows, and returns the argument for {@link #endLength(int)}. */
+    int beginLength()
+    {
+        return claim(1);
+    }
+
+    /** Moving the bytes after a long length is cheaper than measuring everything first. */
+    void endLength(final int lengthIndex)
+    {
+        final int content = lengthIndex + 1;
+        final int length = position - content;
+        if (length > Byte.MAX_VALUE)
+        {
+            final int shift = varintLength(length) - 1;
+            claim(shift);
+            System.arraycopy(bytes, content, bytes, content + shift, length);
+        }
+        putVarint(lengthIndex, length);
+    }
+
+    /** Returns the argument for {@link #endRecord(int)}. */
     int beginRecord()
     {
         if (++depth > Limits.MAX_DEPTH)
         {
             throw new Fault(Limits.TOO_DEEP + ". Use a List in place of a long chain");
         }
-        return claim(1);
+        final int lengthIndex = beginLength();
+        keep();
+        return lengthIndex;
+    }
+
+    /** Called after each component that is not its default. No default contains a record, so one mark is enough. */
+    void keep()
+    {
+        kept = position;
     }
 
     void endRecord(final int lengthIndex)
     {
         depth--;
-        final int content = lengthIndex + 1;
-        final int length = position - content;
-        final int shift = varintLength(length) - 1;
-        if (shift > 0)
+        position = kept;
+        endLength(lengthIndex);
+    }
+
+    private void putFixed(final long value, final int length)
+    {
+        final int index = claim(length);
+        for (int i = 0; i < length; i++)
         {
-            // Moving a long record is cheaper than measuring every record first. An expandable buffer must grow before
-            // it is the source of the copy.
-            buffer.putByte(claim(shift) + shift - 1, (byte)0);
-            buffer.putBytes(content + shift, buffer, content, length);
+            bytes[index + i] = (byte)(value >> Byte.SIZE * (length - 1 - i));
         }
-        putVarint(lengthIndex, length);
     }
 
     private static int varintLength(final long value)
@@ -191,20 +231,35 @@ final class Output
         long rest = value;
         while (0 != (rest & ~0x7FL))
         {
-            buffer.putByte(index++, (byte)(rest | 0x80));
+            bytes[index++] = (byte)(rest | 0x80);
             rest >>>= 7;
         }
-        buffer.putByte(index, (byte)rest);
+        bytes[index] = (byte)rest;
     }
 
-    private int claim(final long length)
+    /** Returns the index of the claimed bytes. It may replace the array. */
+    private int claim(final int length)
     {
         final int index = position;
-        if (length > Limits.MAX_LENGTH - (index - start))
+        if (length > bytes.length - index)
         {
-            throw new Fault(Limits.TOO_LONG + ". Split the value");
+            grow(length);
         }
-        position = index + (int)length;
+        position = index + length;
         return index;
+    }
+
+    private void grow(final int length)
+    {
+        if (length > MAX_CAPACITY - position)
+        {
+            throw tooLong();
+        }
+        bytes = Arrays.copyOf(bytes, Math.min(MAX_CAPACITY, BitUtil.findNextPositivePowerOfTwo(position + length)));
+    }
+
+    private static Fault tooLong()
+    {
+        return new Fault(Limits.TOO_LONG + ". Split the value");
     }
 }

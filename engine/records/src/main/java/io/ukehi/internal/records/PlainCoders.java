@@ -100,10 +100,9 @@ final class PlainCoders
         @Override
         public void write(final Output out, final Object value)
         {
-            final String text = (String)value;
-            final long length = Output.utf8Length(text);
-            out.putUnsigned(length);
-            out.putUtf8(text, length);
+            final int lengthIndex = out.beginLength();
+            out.putUtf8((String)value, 0, ((String)value).length());
+            out.endLength(lengthIndex);
         }
 
         @Override
@@ -215,16 +214,9 @@ final class PlainCoders
             {
                 throw in.fault("a decimal is not in its shortest form");
             }
-            if (length > Long.BYTES)
-            {
-                return new BigDecimal(new BigInteger(in.getBytes(length)), scale);
-            }
-            long unscaled = in.getByte();
-            for (int i = 1; i < length; i++)
-            {
-                unscaled = unscaled << Byte.SIZE | Byte.toUnsignedInt(in.getByte());
-            }
-            return BigDecimal.valueOf(unscaled, scale);
+            return length > Long.BYTES ?
+                new BigDecimal(new BigInteger(in.getBytes(length)), scale) :
+                BigDecimal.valueOf(in.getFixed(length), scale);
         }
     }
 }

@@ -3,6 +3,8 @@ package io.ukehi.internal.records;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.agrona.LangUtil;
 
@@ -20,6 +22,8 @@ final class RecordCoder implements Coder
     private ComponentCoder[] components;
     /** Reads all components and calls the constructor, without an array or boxes in between. */
     private MethodHandle reader;
+    /** Writes all components. The JIT compiles each of the two handles as one method. */
+    private MethodHandle writer;
 
     RecordCoder(final boolean isFramed)
     {
@@ -32,6 +36,7 @@ final class RecordCoder implements Coder
         final int count = shape.components().size();
         components = new ComponentCoder[count];
         final MethodHandle[] readers = new MethodHandle[count];
+        final List<MethodHandle> writers = new ArrayList<>();
         try
         {
             for (int i = 0; i < count; i++)
@@ -39,7 +44,9 @@ final class RecordCoder implements Coder
                 final Shape.Component component = shape.components().get(i);
                 components[i] = ComponentCoder.of(component, coders.apply(component), isFramed, count - 1 == i);
                 readers[i] = components[i].reader();
+                writers.add(components[i].writer());
             }
+            writer = inTurn(writers);
             final MethodHandles.Lookup lookup = MethodHandles.lookup();
             final MethodHandle constructor = lookup.unreflectConstructor(shape.constructor()).asFixedArity();
             final MethodHandle guarded = MethodHandles.catchException(
@@ -59,6 +66,19 @@ final class RecordCoder implements Coder
         }
     }
 
+    /** Joins halves, because a chain would need a frame of the stack for each component. */
+    private static MethodHandle inTurn(final List<MethodHandle> writers)
+    {
+        final int count = writers.size();
+        return switch (count)
+        {
+            case 0 -> MethodHandles.empty(MethodType.methodType(void.class, Output.class, Object.class));
+            case 1 -> writers.getFirst();
+            default -> MethodHandles.foldArguments(
+                inTurn(writers.subList(count / 2, count)), inTurn(writers.subList(0, count / 2)));
+        };
+    }
+
     /** An {@link Error} does not come here: it may be one member's alone, so it says nothing about the bytes. */
     private static Object refused(final Exception cause)
     {
@@ -70,25 +90,23 @@ final class RecordCoder implements Coder
     {
         if (!isFramed)
         {
-            writeFirst(components.length, out, value);
+            writeComponents(out, value);
             return;
         }
-        int count = components.length;
-        while (count > 0 &&
-            (components[count - 1].since() > out.version() || components[count - 1].hasDefaultIn(value)))
-        {
-            count--;
-        }
         final int lengthIndex = out.beginRecord();
-        writeFirst(count, out, value);
+        writeComponents(out, value);
         out.endRecord(lengthIndex);
     }
 
-    private void writeFirst(final int count, final Output out, final Object record)
+    private void writeComponents(final Output out, final Object record)
     {
-        for (int i = 0; i < count; i++)
+        try
         {
-            components[i].write(out, record);
+            writer.invokeExact(out, record);
+        }
+        catch (final Throwable ex)
+        {
+            LangUtil.rethrowUnchecked(ex);
         }
     }
 
