@@ -10,6 +10,7 @@ import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -188,19 +191,16 @@ class DerivationTest
             "the new component into the value, or use a new table or map with a new type of key");
     }
 
-    record Widest(
+    sealed interface Level {}
+
+    @Tag(1) record Widest(
         long c0, long c1, long c2, long c3, long c4, long c5, long c6, long c7, long c8, long c9,
         long c10, long c11, long c12, long c13, long c14, long c15, long c16, long c17, long c18, long c19,
         long c20, long c21, long c22, long c23, long c24, long c25, long c26, long c27, long c28, long c29,
         long c30, long c31, long c32, long c33, long c34, long c35, long c36, long c37, long c38, long c39,
         long c40, long c41, long c42, long c43, long c44, long c45, long c46, long c47, long c48, long c49,
         long c50, long c51, long c52, long c53, long c54, long c55, long c56, long c57, long c58, long c59,
-        long c60, long c61, long c62, long c63, long c64, long c65, long c66, long c67, long c68, long c69,
-        long c70, long c71, long c72, long c73, long c74, long c75, long c76, long c77, long c78, long c79,
-        long c80, long c81, long c82, long c83, long c84, long c85, long c86, long c87, long c88, long c89,
-        long c90, long c91, long c92, long c93, long c94, long c95, long c96, long c97, long c98, long c99,
-        long c100, long c101, long c102, long c103, long c104, long c105, long c106, long c107, long c108, long c109,
-        long c110, long c111, long c112, long c113, long c114, long c115, long c116, long c117, long c118, long c119) {}
+        long c60, long c61, long c62, List<Optional<Level>> next) implements Level {}
 
     record TooWide(
         long c0, long c1, long c2, long c3, long c4, long c5, long c6, long c7, long c8, long c9,
@@ -209,20 +209,30 @@ class DerivationTest
         long c30, long c31, long c32, long c33, long c34, long c35, long c36, long c37, long c38, long c39,
         long c40, long c41, long c42, long c43, long c44, long c45, long c46, long c47, long c48, long c49,
         long c50, long c51, long c52, long c53, long c54, long c55, long c56, long c57, long c58, long c59,
-        long c60, long c61, long c62, long c63, long c64, long c65, long c66, long c67, long c68, long c69,
-        long c70, long c71, long c72, long c73, long c74, long c75, long c76, long c77, long c78, long c79,
-        long c80, long c81, long c82, long c83, long c84, long c85, long c86, long c87, long c88, long c89,
-        long c90, long c91, long c92, long c93, long c94, long c95, long c96, long c97, long c98, long c99,
-        long c100, long c101, long c102, long c103, long c104, long c105, long c106, long c107, long c108, long c109,
-        long c110, long c111, long c112, long c113, long c114, long c115, long c116, long c117, long c118, long c119,
-        long c120) {}
+        long c60, long c61, long c62, long c63, long c64) {}
 
     @Test
     void shouldLimitTheComponentsOfARecord()
     {
-        final Widest value = new RandomValues(1).next(Widest.class);
-        assertEquals(value, Codec.of(Widest.class).decode(Codec.of(Widest.class).encode(value)));
-        refused(TooWide.class, "TooWide: TooWide has more than 120 components. Group them in nested records");
+        refused(TooWide.class, "TooWide: TooWide has more than 64 components. Group them in nested records");
+    }
+
+    @Test
+    void shouldFitTheWidestRecordAtTheGreatestDepthIntoHalfOfTheUsualStack() throws Exception
+    {
+        final Codec<Level> codec = Codec.of(Level.class);
+        final Object[] components = LongStream.range(0, 64).boxed().toArray();
+        components[63] = List.of();
+        final List<Level> levels = new ArrayList<>();
+        while (levels.size() < 33)
+        {
+            levels.add((Level)Widest.class.getDeclaredConstructors()[0].newInstance(components));
+            components[63] = List.of(Optional.of(levels.getLast()));
+        }
+        final FutureTask<Level> task = new FutureTask<>(() -> codec.decode(codec.encode(levels.get(31))));
+        new Thread(null, task, "small stack", 512 * 1024).start();
+        assertEquals(levels.get(31), task.get());
+        assertThrows(IllegalArgumentException.class, () -> codec.encode(levels.get(32)));
     }
 
     @Test

@@ -29,7 +29,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.FutureTask;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,23 +274,18 @@ class FormatTest
     }
 
     @Test
-    void shouldLimitTheDepthAlikeInBothDirections() throws Exception
+    void shouldLimitTheDepthAlikeInBothDirections()
     {
         Chain chain = new Chain(Optional.empty());
-        for (int depth = 1; depth < 100; depth++)
+        for (int depth = 1; depth < 32; depth++)
         {
             chain = new Chain(Optional.of(chain));
         }
-        final Chain longest = chain;
         final byte[] deepest = Codec.of(Chain.class).encode(chain);
-        final FutureTask<Chain> both =
-            new FutureTask<>(() -> Codec.of(Chain.class).decode(Codec.of(Chain.class).encode(longest)));
-        // A quarter of the usual stack.
-        new Thread(null, both, "small stack", 256 * 1024).start();
-        assertEquals(chain, both.get());
-        assertEquals("cannot encode Chain" + ".next".repeat(100) + ": the records are nested more than 100 deep. " +
+        assertEquals(chain, Codec.of(Chain.class).decode(deepest));
+        assertEquals("cannot encode Chain" + ".next".repeat(32) + ": the records are nested more than 32 deep. " +
             "Use a List in place of a long chain", unwritable(Chain.class, new Chain(Optional.of(chain))));
-        assertTrue(malformed(Chain.class, framed(join(bytes("01"), deepest))).reason().endsWith("more than 100 deep"));
+        assertTrue(malformed(Chain.class, framed(join(bytes("01"), deepest))).reason().endsWith("more than 32 deep"));
     }
 
     @Test
@@ -339,14 +333,14 @@ class FormatTest
     {
         // Each of the lists claims an element for every byte that follows its count.
         byte[] nested = new byte[10_000];
-        for (int depth = 0; depth < 90; depth++)
+        for (int depth = 0; depth < 30; depth++)
         {
             nested = framed(framed(nested));
         }
         malformed(Nest.class, nested);
         final long before = Samples.allocatedBytes();
         malformed(Nest.class, nested);
-        assertTrue(Samples.allocatedBytes() - before < 20L * nested.length);
+        assertTrue(Samples.allocatedBytes() - before < 15L * nested.length);
     }
 
     /** Puts the length in front, as a varint. */

@@ -6,14 +6,16 @@ final class Limits
     static final int MAX_LENGTH = 16 * 1024 * 1024;
     /** In all collections of a value together. An element of one byte can take dozens of bytes on the heap. */
     static final int MAX_ELEMENTS = 1024 * 1024;
-    /** Types can recur only through records, so the depth of records bounds the stack. */
-    static final int MAX_DEPTH = 100;
+    /**
+     * Types can recur only through records, so the depth of records bounds the stack. A level needs more stack the more
+     * components its record has. With both at their limit, a value must fit into half of the usual stack of 1 MiB.
+     */
+    static final int MAX_DEPTH = 32;
     /** Adding 1 to 1E+999999999 would take minutes and gigabytes. */
     static final int MAX_SCALE = 1000;
     static final int MAX_UNSCALED_LENGTH = 512;
     static final int MAX_TAG = 0xFFFF;
-    /** A method handle has fewer than 255 slots for arguments, and a long takes two. */
-    static final int MAX_COMPONENTS = 120;
+    static final int MAX_COMPONENTS = 64;
 
     /** The lengths of the arrays that a thread uses for encoding and decoding. They do not affect the format. */
     static final int FIRST_ARRAY_LENGTH = 256;
