@@ -13,6 +13,7 @@ import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.once.KeyedReply;
+import io.ukehi.once.NumberedReply;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Sender;
 import io.ukehi.once.Settlement;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -177,5 +179,57 @@ class KeysAndNamesTest
             assertEquals(List.of(), operator.senders(TIMEOUT));
             assertEquals(AdminOutcome.NO_SUCH_MEMBER, operator.removeSender("link").outcome());
         }
+    }
+
+    @Test
+    void shouldRefuseNewKeysWhenTheTableIsFullAndStillAnswerTheOthers()
+    {
+        cluster.settings(context -> context.stateMachine(new Counting()).keysLimit(16 * 1024)).start();
+        final AsyncClient client = cluster.node(1).client();
+        final List<CompletableFuture<KeyedReply>> calls =
+            IntStream.range(0, 300).mapToObj(i -> client.submit(RequestKey.of("key " + i), bytes("x"))).toList();
+
+        assertEquals(ReplyCode.REJECTED_KEYS_FULL, failure(CommandRejectedException.class, calls.getLast()).code());
+        final long taken = calls.stream().filter(call -> !call.isCompletedExceptionally()).count();
+        assertEquals(taken + 1 + ":y", text(client.submit(bytes("y")).join().reply()));
+        assertTrue(client.submit(RequestKey.of("key 0"), bytes("x")).join().isRepeated());
+        assertEquals(new Settlement.NeverApplied(), client.settle(RequestKey.of("key 299")).join());
+        Await.await(() -> cluster.allHave(NodeCounters.Kind.KEY_REFUSED_COUNT, 300 - taken) &&
+            cluster.allHave(NodeCounters.Kind.KEY_BYTES, 15 * 1024));
+    }
+
+    @Test
+    void shouldSendNoNumberUntilEveryOneThatHasFailedIsSent()
+    {
+        final AsyncClient named = cluster.start(1).client(new ClientContext().sender("link"));
+        failure(ClientTimeoutException.class, named.submit(1, bytes("a"), Duration.ZERO));
+        failure(CommandRejectedException.class, named.submit(2, bytes("b")));
+        cluster.start(2);
+        cluster.start(3);
+        named.submit(1, bytes("a")).join();
+        assertTrue(failure(CommandRejectedException.class, named.submit(3, bytes("c"))).getMessage()
+            .contains("command 2 has failed"));
+    }
+
+    @Test
+    void shouldKeepAReplyForTheSuccessorUntilItsCallbackHasReturned()
+    {
+        // Without a majority the first reply cannot come before its callback is attached.
+        final AsyncClient old = cluster.start(1).client(new ClientContext().sender("gateway").errorHandler(e -> {}));
+        final CompletableFuture<Void> isTelling = new CompletableFuture<>();
+        final CompletableFuture<Void> isTold = new CompletableFuture<>();
+        old.submit(1, bytes("a")).thenRun(() -> isTelling.complete(null)).thenRun(isTold::join);
+        cluster.start(2);
+        cluster.start(3);
+        isTelling.join();
+        old.submit(2, bytes("b"));
+        try (UkehiClient operator = UkehiClient.openForQueries(remote()))
+        {
+            Await.await(() -> 2 == operator.senders(TIMEOUT).getFirst().lastApplied());
+        }
+
+        final Sender next = cluster.node(2).client(new ClientContext().sender("gateway")).sender().join();
+        isTold.complete(null);
+        assertEquals(List.of(1L, 2L), next.newestReplies().stream().map(NumberedReply::number).toList());
     }
 }

@@ -1,22 +1,20 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
+import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.StorageException;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Settlement;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.MemberState;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
@@ -25,6 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A cluster of three of which two are given up, and come back all the same. */
 @Tag("aeron")
@@ -50,6 +55,34 @@ class QuorumRecoveryTest
         {
             final UkehiNode node = cluster.node(id);
             Await.await(() -> node.members().join().text().split("log:").length > 3);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldKeepKeysAndNamesAndSayThatOlderKeysMayBeLost() throws Exception
+    {
+        final RequestKey kept = RequestKey.of("kept");
+        final RequestKey lost = RequestKey.of("lost");
+        final byte[] command = {1};
+        try (TestCluster cluster = new TestCluster(directory, 3))
+        {
+            cluster.start().awaitLeader();
+            cluster.node(2).client(new ClientContext().sender("gateway")).submit(7, command).join();
+            final long index = cluster.node(2).client().submit(kept, command).join().index();
+            Await.await(() -> cluster.node(1).counter(NodeCounters.Kind.DURABLE_INDEX) >= index);
+            cluster.stop(1);
+            final Instant sent = Instant.now();
+            cluster.node(2).client().submit(lost, command).join();
+            cluster.stop(2);
+            cluster.stop(3);
+
+            recover(1);
+            final UkehiNode alone = cluster.start(1);
+            assertInstanceOf(Settlement.Applied.class, alone.client().settle(kept).join());
+            assertEquals(new Settlement.Forgotten(), alone.client().settle(lost, sent).join());
+            assertEquals(new Settlement.Forgotten(), alone.client().settle(RequestKey.of("any")).join());
+            assertEquals(7, alone.client(new ClientContext().sender("gateway")).sender().join().lastApplied());
         }
     }
 

@@ -1,14 +1,5 @@
 package io.ukehi.node;
 
-import static io.ukehi.Await.await;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -16,6 +7,7 @@ import io.ukehi.client.AdminAnswer;
 import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
+import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.codecs.client.StreamCode;
@@ -31,6 +23,8 @@ import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeCounters.Kind;
+import io.ukehi.once.RequestKey;
+import io.ukehi.once.Settlement;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
@@ -65,6 +59,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static io.ukehi.Await.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Members with security and their clients, in this process and on loopback. */
 class SecurityTest
@@ -194,6 +197,28 @@ class SecurityTest
             await(() -> 0 == cluster.node(1).counter(Kind.SESSION_COUNT));
             return List.copyOf(relay.datagrams);
         }
+    }
+
+    @Test
+    void shouldKeepKeysAndNamesToTheirCertificatesAndShareThoseOfTheMembers() throws Exception
+    {
+        start(3, this::secure);
+        final RequestKey key = RequestKey.of("order-1");
+        final UkehiClient shop = own(UkehiClient.connect(client("shop").sender("till")));
+        final UkehiClient ops = own(UkehiClient.connect(client("ops")));
+        final long version = new KvClient(shop).once(key, with -> with.put("a", "1"));
+
+        assertEquals(new Settlement.NeverApplied(), ops.settle(key));
+        assertEquals(version, (long)new KvClient(shop).once(key, with -> with.put("a", "1")));
+        final String refusal =
+            assertThrows(SenderException.class, () -> UkehiClient.connect(client("ops").sender("till"))).getMessage();
+        assertTrue(refusal.contains("the certificate of 'shop'"), refusal);
+        assertEquals(AdminOutcome.INVALID, shop.removeSender("till").outcome());
+
+        final byte[] command = {1};
+        assertFalse(cluster.node(1).client().submit(key, command).join().isRepeated());
+        assertTrue(cluster.node(2).client().submit(key, command).join().isRepeated());
+        assertTrue(cluster.node(3).client().submit(key, command).join().isRepeated());
     }
 
     @Tag("long")
