@@ -15,6 +15,7 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><scope>provided</scope></dependency>
@@ -37,6 +38,7 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-node</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
@@ -52,6 +54,7 @@
             <resource><directory>core/target/classes</directory></resource>
             <resource><directory>client/target/classes</directory></resource>
             <resource><directory>node/target/classes</directory></resource>
+            <resource><directory>tables/target/classes</directory></resource>
             <resource><directory>store/target/classes</directory></resource>
             <resource><directory>bridge/target/classes</directory></resource>
             <resource><directory>tools/target/classes</directory></resource>
@@ -108,6 +111,7 @@
                                     <fileset dir="core/target/classes"/>
                                     <fileset dir="client/target/classes"/>
                                     <fileset dir="node/target/classes"/>
+                                    <fileset dir="tables/target/classes"/>
                                     <fileset dir="store/target/classes"/>
                                     <fileset dir="bridge/target/classes"/>
                                     <fileset dir="tools/target/classes"/>
@@ -117,6 +121,7 @@
                                     <fileset dir="core/src/main/java"/>
                                     <fileset dir="client/src/main/java"/>
                                     <fileset dir="node/src/main/java"/>
+                                    <fileset dir="tables/src/main/java"/>
                                     <fileset dir="store/src/main/java"/>
                                     <fileset dir="bridge/src/main/java"/>
                                     <fileset dir="tools/src/main/java"/>

@@ -9,10 +9,12 @@
 
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId></dependency>
 
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tables</artifactId><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -1,9 +1,7 @@
 package io.ukehi.kv;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.internal.table.MemoryRule;
+import io.ukehi.internal.table.TreeVerifier;
 import io.ukehi.node.NodeContext;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
@@ -14,6 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A store takes at most twice its limit and a few chunks, whatever fills it. */
 class KvMemoryTest
@@ -153,7 +155,7 @@ class KvMemoryTest
                 makeRoom();
             }
             completeSnapshot();
-            KvTreeVerifier.verify(kv.store);
+            TreeVerifier.verify(kv.store.arena(), kv.store.tree());
             assertMemory(72);
         }
         kv.pass(HOUR_NS);
@@ -195,7 +197,7 @@ class KvMemoryTest
     void shouldLeaveMemoryForOtherGroupsAndForTheNode()
     {
         final long usual = capacity(context());
-        assertEquals((KvMemory.direct() / MEBIBYTE - 64) / 2 * MEBIBYTE, usual);
+        assertEquals((MemoryRule.direct() / MEBIBYTE - 64) / 2 * MEBIBYTE, usual);
         assertTrue(capacity(context().groups(4)) <= usual / 4);
         assertEquals(usual - 32 * MEBIBYTE, capacity(context().pushRetention(48 * MEBIBYTE)), MEBIBYTE);
         assertEquals(12 * MEBIBYTE, capacity(context().groups(4).pushRetention(1 << 30)));

@@ -335,8 +335,8 @@ final class MutantCatalogue
             new Mutant.Edit("if (loaded.stateDigest() != applier.stateDigest())", "if (false)"))));
         add(45, "a state is restored with the index before its own", "internal/replica/StateLoad",
             "applier.restore(loaded.index(),", "applier.restore(loaded.index() - 1,");
-        add(45, "a snapshot holds what was applied after its index", "kv/KvSnapshot",
-            "frozenIndex = index;", "frozenIndex = Long.MAX_VALUE;");
+        add(45, "a snapshot holds what was applied after its index", "internal/table/SnapshotWalk",
+            "frozenVersion = version;", "frozenVersion = Long.MAX_VALUE;");
         add(46, "snapshots of an index differ: the term of sessions is left out", "internal/statemachine/Sessions",
             "        clusterTimeNs = in.nextLong();\n        term = in.nextLong();\n",
             "        clusterTimeNs = in.nextLong();\n        in.nextLong();\n");

@@ -41,7 +41,7 @@ final class PushMutants
             new Mutant("a reader's abandoned subscriptions stay for ever", 29, "internal/replica/Streams",
                 "old.silenceNs(cycleNs) > ABANDONED_NS", "false"),
             new Mutant("a reader's removed keys are not published", 29, "kv/KvChanges",
-                "publish(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset), REMOVED);", ""),
+                "publish(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset), REMOVED);", ""),
             new Mutant("a reader's key expires early", 29, "kv/KvExpiry",
                 "services.schedule(TIMER_ID, firstNs);", "services.schedule(TIMER_ID, firstNs - 50_000_000);"),
             new Mutant("a reader's transaction ignores its conditions", 29, "kv/KvTransactions",

@@ -1,25 +1,26 @@
 package io.ukehi.kv;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.SnapshotWalk;
+import io.ukehi.internal.table.Tree;
 
 /** Finds the references to a block that the arena moves: it is a node of one tree, or a record in up to three. */
-record KvBlocks(KvArena arena, KvTree tree, KvLocks locks, KvExpiry expiry, KvSnapshot snapshot)
-    implements KvArena.Owner
+record KvBlocks(Tree tree, KvLocks locks, KvExpiry expiry, SnapshotWalk walk) implements Arena.Owner
 {
     @Override
     public int length(final long block)
     {
-        return tree.nodes.isNode(block) ? tree.nodes.length(block) : KvRecord.length(arena, block);
+        return tree.blockLength(block);
     }
 
     @Override
     public void onMoved(final long from, final long to)
     {
-        final KvTree kept = snapshot.kept();
-        if (tree.nodes.isNode(from))
+        if (tree.isNode(from))
         {
             final boolean isFound = tree.onNodeMoved(from, to) || locks.index.onNodeMoved(from, to) ||
-                expiry.index.onNodeMoved(from, to) || null != kept && kept.onNodeMoved(from, to);
+                expiry.index.onNodeMoved(from, to) || walk.onNodeMoved(from, to);
             Invariant.check(isFound, "a node belongs to a tree", from);
         }
         else if (from == tree.locate(from))
@@ -30,9 +31,7 @@ record KvBlocks(KvArena arena, KvTree tree, KvLocks locks, KvExpiry expiry, KvSn
         }
         else
         {
-            final boolean isKept = null != kept && from == kept.locate(from);
-            Invariant.check(isKept, "a record is in the store or kept for a snapshot", from);
-            kept.replace(to);
+            walk.onRecordMoved(from, to);
         }
     }
 }

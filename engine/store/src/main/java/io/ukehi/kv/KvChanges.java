@@ -1,11 +1,13 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.Services;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Publishes the changes of the store to watching clients, from the first WATCH on. So a store that nobody has ever
@@ -66,13 +68,13 @@ final class KvChanges
     }
 
     /** A key was removed. */
-    void onRemoved(final KvArena arena, final long record)
+    void onRemoved(final Arena arena, final long record)
     {
         if (isPublished())
         {
             final UnsafeBuffer chunk = arena.chunk(record);
-            final int offset = KvArena.offset(record);
-            publish(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset), REMOVED);
+            final int offset = Arena.offset(record);
+            publish(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset), REMOVED);
         }
     }
 

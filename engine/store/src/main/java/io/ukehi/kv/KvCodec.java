@@ -1,9 +1,10 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.TreeRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Writes the commands of the key-value store, and describes the bytes of commands and replies. {@link KvCommandDecoder}
@@ -120,7 +121,7 @@ public final class KvCodec
     public static final long NO_VERSION = 0;
 
     /** Maximum length of a key in bytes. A key has at least one byte. */
-    public static final int MAX_KEY_LENGTH = 4096;
+    public static final int MAX_KEY_LENGTH = TreeRecord.MAX_KEY_LENGTH;
 
     /** Longest command and longest reply in bytes: 1 MiB less room for headers. */
     public static final int MAX_COMMAND_LENGTH = 1024 * 1024 - 1024;

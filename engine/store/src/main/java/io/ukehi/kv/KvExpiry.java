@@ -1,5 +1,8 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.Tree;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.Services;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,9 +19,9 @@ final class KvExpiry
     private static final long NEVER = Long.MAX_VALUE;
 
     private final KvStateMachine store;
-    private final KvArena arena;
+    private final Arena arena;
     /** The records of the store that expire, by that time. */
-    final KvTree index;
+    final Tree index;
     /** Null if the store has no timers. Then no key can expire. */
     private Services services;
     /** Deadline of the timer; {@link #NEVER} if it is not set. */
@@ -29,7 +32,7 @@ final class KvExpiry
     {
         this.store = store;
         this.arena = store.arena();
-        this.index = new KvTree(arena);
+        this.index = new Tree(arena);
     }
 
     void start(final Services newServices)
@@ -78,11 +81,11 @@ final class KvExpiry
     private boolean locate(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final boolean isExpiring = KvRecord.isExpiring(chunk, offset);
+        final int offset = Arena.offset(record);
+        final boolean isExpiring = TreeRecord.isExpiring(chunk, offset);
         if (isExpiring)
         {
-            index.locate(KvRecord.expiryNs(chunk, offset), record);
+            index.locate(TreeRecord.expiryNs(chunk, offset), record);
         }
         return isExpiring;
     }
@@ -121,7 +124,7 @@ final class KvExpiry
     private long firstNs()
     {
         final long first = index.seek(0);
-        return KvArena.NULL == first ? NEVER : KvRecord.expiryNs(arena.chunk(first), KvArena.offset(first));
+        return Arena.NULL == first ? NEVER : TreeRecord.expiryNs(arena.chunk(first), Arena.offset(first));
     }
 
     /** The timer fires: removes the first key, which has expired. */

@@ -1,5 +1,6 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.table.Arena;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 
@@ -16,12 +17,12 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
     void onAcquire(final CommandHeader header, final Reply reply)
     {
         final long record = store.locate();
-        if (KvArena.NULL != record && !locks.isLock(record))
+        if (Arena.NULL != record && !locks.isLock(record))
         {
             store.answer(reply, KvStatus.NOT_A_LOCK, KvCodec.NO_VERSION);
             return;
         }
-        final boolean isHeld = KvArena.NULL != record && header.clusterTimeNs() < locks.leaseEndNs(record);
+        final boolean isHeld = Arena.NULL != record && header.clusterTimeNs() < locks.leaseEndNs(record);
         if (isHeld && locks.session(record) != header.sessionId())
         {
             store.answer(reply, KvStatus.HELD, locks.token(record), locks.leaseEndNs(record));
@@ -61,7 +62,7 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
     /** Releases the locks of a session that has ended. */
     void onSessionClosed(final long session)
     {
-        for (long lock = locks.find(session); KvArena.NULL != lock; lock = locks.find(session))
+        for (long lock = locks.find(session); Arena.NULL != lock; lock = locks.find(session))
         {
             store.remove(store.tree().locate(lock));
         }
@@ -69,7 +70,7 @@ record KvLockCommands(KvStateMachine store, KvLocks locks, KvCommandDecoder comm
 
     private boolean isHolder(final long record, final CommandHeader header)
     {
-        return KvArena.NULL != record && locks.isLock(record) && locks.token(record) == command.token() &&
+        return Arena.NULL != record && locks.isLock(record) && locks.token(record) == command.token() &&
             locks.session(record) == header.sessionId();
     }
 

@@ -1,9 +1,12 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.Tree;
+import io.ukehi.internal.table.TreeRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Locks: values with a special layout among all others, and an index that finds those of a session.
@@ -28,15 +31,15 @@ final class KvLocks
     private static final int TOKEN_OFFSET = 16;
     private static final int LEASE_END_OFFSET = 24;
 
-    private final KvArena arena;
+    private final Arena arena;
     /** The records of the store that are locks, by session. */
-    final KvTree index;
+    final Tree index;
     private final UnsafeBuffer value = new UnsafeBuffer(new byte[LENGTH]);
 
-    KvLocks(final KvArena arena)
+    KvLocks(final Arena arena)
     {
         this.arena = arena;
-        this.index = new KvTree(arena);
+        this.index = new Tree(arena);
     }
 
     /** Forgets the index, because the arena was emptied. */
@@ -49,8 +52,8 @@ final class KvLocks
     boolean isLock(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return isLock(chunk, KvRecord.valueOffset(chunk, offset), KvRecord.valueLength(chunk, offset));
+        final int offset = Arena.offset(record);
+        return isLock(chunk, TreeRecord.valueOffset(chunk, offset), TreeRecord.valueLength(chunk, offset));
     }
 
     /** Whether a value is a lock. */
@@ -78,7 +81,7 @@ final class KvLocks
     private long get(final long record, final int field)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        return chunk.getLong(KvRecord.valueOffset(chunk, KvArena.offset(record)) + field, LITTLE_ENDIAN);
+        return chunk.getLong(TreeRecord.valueOffset(chunk, Arena.offset(record)) + field, LITTLE_ENDIAN);
     }
 
     /** The value of a lock, {@link #LENGTH} bytes, until the next call. */
@@ -121,10 +124,10 @@ final class KvLocks
         }
     }
 
-    /** The first lock of a session; {@link KvArena#NULL} if there is none. */
+    /** The first lock of a session; {@link Arena#NULL} if there is none. */
     long find(final long session)
     {
         final long record = index.seek(session);
-        return KvArena.NULL != record && session == session(record) ? record : KvArena.NULL;
+        return Arena.NULL != record && session == session(record) ? record : Arena.NULL;
     }
 }

@@ -1,11 +1,14 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.Tree;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.Reply;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** Answers GET, SCAN and EXPIRY. Owned by the duty-cycle thread. */
 final class KvReads
@@ -14,8 +17,8 @@ final class KvReads
     static final int EXPIRES = 1;
 
     private final KvStateMachine store;
-    private final KvArena arena;
-    private final KvTree tree;
+    private final Arena arena;
+    private final Tree tree;
     private final KvCommandDecoder command;
 
     KvReads(final KvStateMachine store, final KvCommandDecoder command)
@@ -29,7 +32,7 @@ final class KvReads
     void onGet(final Reply reply)
     {
         final long record = store.locate();
-        if (KvArena.NULL == record)
+        if (Arena.NULL == record)
         {
             store.answer(reply, KvStatus.NOT_FOUND, KvCodec.NO_VERSION);
         }
@@ -42,28 +45,28 @@ final class KvReads
     void answerWithValue(final Reply reply, final int status, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final int valueLength = KvRecord.valueLength(chunk, offset);
+        final int offset = Arena.offset(record);
+        final int valueLength = TreeRecord.valueLength(chunk, offset);
         final int length = KvCodec.REPLY_HEADER_LENGTH + valueLength;
         final MutableDirectBuffer buffer = reply.buffer(length);
         KvCodec.putReplyHeader(
-            buffer, status, command.op, 0, valueLength, KvRecord.version(chunk, offset));
+            buffer, status, command.op, 0, valueLength, TreeRecord.version(chunk, offset));
         buffer.putBytes(
-            KvCodec.REPLY_HEADER_LENGTH, chunk, KvRecord.valueOffset(chunk, offset), valueLength);
+            KvCodec.REPLY_HEADER_LENGTH, chunk, TreeRecord.valueOffset(chunk, offset), valueLength);
         reply.length(length);
     }
 
     void onExpiry(final Reply reply)
     {
         final long record = store.locate();
-        if (KvArena.NULL == record)
+        if (Arena.NULL == record)
         {
             store.answer(reply, KvStatus.NOT_FOUND, KvCodec.NO_VERSION);
             return;
         }
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        store.answer(reply, KvStatus.OK, KvRecord.version(chunk, offset), KvRecord.expiryNs(chunk, offset));
+        final int offset = Arena.offset(record);
+        store.answer(reply, KvStatus.OK, TreeRecord.version(chunk, offset), TreeRecord.expiryNs(chunk, offset));
     }
 
     /** Answers a SCAN with the entries of its range, up to its limits. */
@@ -71,7 +74,7 @@ final class KvReads
     {
         long record = seek();
         int room = Math.min(command.byteLimit, KvCodec.MAX_REPLY_LENGTH - KvCodec.REPLY_HEADER_LENGTH);
-        if (KvArena.NULL != record)
+        if (Arena.NULL != record)
         {
             // The first entry always has room. Otherwise a scan could not get past a long value.
             room = Math.max(room, entryLength(record));
@@ -81,7 +84,7 @@ final class KvReads
         int at = KvCodec.REPLY_HEADER_LENGTH;
         int count = 0;
         int flags = 0;
-        while (KvArena.NULL != record && isInRange(record))
+        while (Arena.NULL != record && isInRange(record))
         {
             final int entryLength = entryLength(record);
             if (count == command.limit || entryLength > limit - at)
@@ -102,7 +105,7 @@ final class KvReads
     private long seek()
     {
         final DirectBuffer buffer = command.buffer;
-        final boolean isPrefixHigher = KvRecord.compare(
+        final boolean isPrefixHigher = TreeRecord.compare(
             buffer, command.prefixOffset, command.prefixLength,
             buffer, command.keyOffset, command.keyLength) > 0;
         return isPrefixHigher ?
@@ -114,35 +117,36 @@ final class KvReads
     {
         final DirectBuffer buffer = command.buffer;
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final int keyOffset = offset + KvRecord.KEY_OFFSET;
-        final int keyLength = KvRecord.keyLength(chunk, offset);
+        final int offset = Arena.offset(record);
+        final int keyOffset = offset + TreeRecord.KEY_OFFSET;
+        final int keyLength = TreeRecord.keyLength(chunk, offset);
         final int prefixLength = command.prefixLength;
-        final boolean isBelowTo = 0 == command.toLength || KvRecord.compare(
+        final boolean isBelowTo = 0 == command.toLength || TreeRecord.compare(
             chunk, keyOffset, keyLength, buffer, command.toOffset, command.toLength) < 0;
-        return isBelowTo && keyLength >= prefixLength && 0 == KvRecord.compare(
+        return isBelowTo && keyLength >= prefixLength && 0 == TreeRecord.compare(
             chunk, keyOffset, prefixLength, buffer, command.prefixOffset, prefixLength);
     }
 
     private int entryLength(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return KvCodec.ENTRY_HEADER_LENGTH + KvRecord.keyLength(chunk, offset) + KvRecord.valueLength(chunk, offset);
+        final int offset = Arena.offset(record);
+        return KvCodec.ENTRY_HEADER_LENGTH +
+            TreeRecord.keyLength(chunk, offset) + TreeRecord.valueLength(chunk, offset);
     }
 
     private void putEntry(final MutableDirectBuffer buffer, final int at, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final int keyLength = KvRecord.keyLength(chunk, offset);
-        final int valueLength = KvRecord.valueLength(chunk, offset);
+        final int offset = Arena.offset(record);
+        final int keyLength = TreeRecord.keyLength(chunk, offset);
+        final int valueLength = TreeRecord.valueLength(chunk, offset);
         buffer.putShort(at + KvCodec.ENTRY_KEY_LENGTH_OFFSET, (short)keyLength, LITTLE_ENDIAN);
         buffer.putShort(at + KvCodec.ENTRY_FLAGS_OFFSET,
-            (short)(KvRecord.isExpiring(chunk, offset) ? KvReads.EXPIRES : 0), LITTLE_ENDIAN);
+            (short)(TreeRecord.isExpiring(chunk, offset) ? KvReads.EXPIRES : 0), LITTLE_ENDIAN);
         buffer.putInt(at + KvCodec.ENTRY_VALUE_LENGTH_OFFSET, valueLength, LITTLE_ENDIAN);
-        buffer.putLong(at + KvCodec.ENTRY_VERSION_OFFSET, KvRecord.version(chunk, offset), LITTLE_ENDIAN);
+        buffer.putLong(at + KvCodec.ENTRY_VERSION_OFFSET, TreeRecord.version(chunk, offset), LITTLE_ENDIAN);
         buffer.putBytes(
-            at + KvCodec.ENTRY_HEADER_LENGTH, chunk, offset + KvRecord.KEY_OFFSET, keyLength + valueLength);
+            at + KvCodec.ENTRY_HEADER_LENGTH, chunk, offset + TreeRecord.KEY_OFFSET, keyLength + valueLength);
     }
 }

@@ -1,8 +1,11 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.MemoryRule;
+import io.ukehi.internal.table.SnapshotWalk;
+import io.ukehi.internal.table.Tree;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -12,6 +15,8 @@ import io.ukehi.statemachine.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * A replicated map from keys to values, which is ordered by the bytes of the keys and kept off the heap.
@@ -38,7 +43,7 @@ public final class KvStateMachine implements StateMachine
      * Bytes that an entry counts in addition to key and value: about the length of its header and its slot. If the key
      * expires, its length and this number count twice.
      */
-    public static final int ENTRY_OVERHEAD = 64;
+    public static final int ENTRY_OVERHEAD = MemoryRule.RECORD_OVERHEAD;
 
     /** First state machine version with WATCH, TXN and keys that expire. */
     private static final int WATCH_RULES = 1;
@@ -50,17 +55,18 @@ public final class KvStateMachine implements StateMachine
     private final int stores;
     private long capacity;
     private long maxUsedBytes;
-    private final KvArena arena = new KvArena();
-    private final KvTree tree = new KvTree(arena);
+    private final Arena arena = new Arena();
+    private final Tree tree = new Tree(arena);
     private final KvCommandDecoder command = new KvCommandDecoder();
     private final KvLocks locks = new KvLocks(arena);
     private final KvLockCommands lockCommands = new KvLockCommands(this, locks, command);
     private final KvReads reads = new KvReads(this, command);
     private final KvChanges changes = new KvChanges();
-    private final KvSnapshot snapshot = new KvSnapshot(this);
+    private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
+    private final KvSnapshot snapshot = new KvSnapshot(this, walk);
     private final KvTransactions transactions = new KvTransactions(this, command);
     private final KvExpiry expiry = new KvExpiry(this);
-    private final KvBlocks blocks = new KvBlocks(arena, tree, locks, expiry, snapshot);
+    private final KvBlocks blocks = new KvBlocks(tree, locks, expiry, walk);
     private long usedBytes = 0;
     private long hashSum = 0;
     /** Highest version of any record that was ever written. */
@@ -94,7 +100,7 @@ public final class KvStateMachine implements StateMachine
             throw new IllegalArgumentException("maxUsedBytes must not be negative: " + maxUsedBytes);
         }
         this.stores = stores;
-        this.capacity = 0 == stores ? maxUsedBytes : KvMemory.capacity(KvMemory.direct() / stores, 0);
+        this.capacity = 0 == stores ? maxUsedBytes : MemoryRule.capacity(MemoryRule.direct() / stores, 0);
         this.maxUsedBytes = maxUsedBytes;
     }
 
@@ -123,7 +129,7 @@ public final class KvStateMachine implements StateMachine
     {
         if (stores > 0)
         {
-            capacity = KvMemory.capacity(KvMemory.direct() / Math.max(stores, groups), nodeBytes);
+            capacity = MemoryRule.capacity(MemoryRule.direct() / Math.max(stores, groups), nodeBytes);
         }
     }
 
@@ -190,7 +196,15 @@ public final class KvStateMachine implements StateMachine
             default -> throw new IllegalStateException("the decoder has accepted the unknown operation " + command.op);
         }
         expiry.setTimer();
+        walk.discard(SnapshotWalk.DISCARDS_PER_CHANGE);
         arena.compact(blocks);
+    }
+
+    /** Frees some of the old values that an abandoned snapshot has left. */
+    @Override
+    public int doBackgroundWork(final long nowNs)
+    {
+        return walk.discard(SnapshotWalk.DISCARDS_PER_CYCLE) > 0 ? 1 : NO_BACKGROUND_WORK;
     }
 
     /** Removes a key that has expired. */
@@ -253,15 +267,14 @@ public final class KvStateMachine implements StateMachine
     @Override
     public boolean isAppliedDuringSnapshot()
     {
-        final KvTree kept = snapshot.kept();
-        return null == kept || 0 == kept.size() || KvMemory.hasRoom(arena.allocatedBytes(), capacity);
+        return !walk.hasKept() || MemoryRule.hasRoom(arena.allocatedBytes(), capacity);
     }
 
     @Override
     public SnapshotLoader onLoadSnapshot()
     {
-        snapshot.forget();
-        arena.close();
+        walk.forget();
+        arena.clear();
         tree.reset();
         locks.reset();
         expiry.reset();
@@ -299,7 +312,7 @@ public final class KvStateMachine implements StateMachine
     @Override
     public void onStop()
     {
-        snapshot.forget();
+        walk.forget();
         arena.close();
     }
 
@@ -324,12 +337,12 @@ public final class KvStateMachine implements StateMachine
         return arena.capacity();
     }
 
-    KvArena arena()
+    Arena arena()
     {
         return arena;
     }
 
-    KvTree tree()
+    Tree tree()
     {
         return tree;
     }
@@ -349,12 +362,12 @@ public final class KvStateMachine implements StateMachine
     private void onDelete(final Reply reply)
     {
         final long record = locate();
-        if (KvArena.NULL == record)
+        if (Arena.NULL == record)
         {
             answer(reply, KvStatus.NOT_FOUND, KvCodec.NO_VERSION);
             return;
         }
-        answer(reply, KvStatus.OK, KvRecord.version(arena.chunk(record), KvArena.offset(record)));
+        answer(reply, KvStatus.OK, TreeRecord.version(arena.chunk(record), Arena.offset(record)));
         remove(record);
     }
 
@@ -365,7 +378,7 @@ public final class KvStateMachine implements StateMachine
         {
             store(record, index, reply);
         }
-        else if (KvArena.NULL == record)
+        else if (Arena.NULL == record)
         {
             answer(reply, KvStatus.CAS_MISMATCH, KvCodec.NO_VERSION);
         }
@@ -383,18 +396,18 @@ public final class KvStateMachine implements StateMachine
     /** Whether a record is what a command expects: one of three kinds, and a value or version in the command. */
     boolean isExpected(final long record, final int expectation, final int expectedOffset, final int expectedLength)
     {
-        if (KvCodec.EXPECT_ABSENT == expectation || KvArena.NULL == record)
+        if (KvCodec.EXPECT_ABSENT == expectation || Arena.NULL == record)
         {
-            return KvCodec.EXPECT_ABSENT == expectation && KvArena.NULL == record;
+            return KvCodec.EXPECT_ABSENT == expectation && Arena.NULL == record;
         }
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
+        final int offset = Arena.offset(record);
         if (KvCodec.EXPECT_VERSION == expectation)
         {
-            return KvRecord.version(chunk, offset) == command.buffer.getLong(expectedOffset, LITTLE_ENDIAN);
+            return TreeRecord.version(chunk, offset) == command.buffer.getLong(expectedOffset, LITTLE_ENDIAN);
         }
-        return 0 == KvRecord.compare(
-            chunk, KvRecord.valueOffset(chunk, offset), KvRecord.valueLength(chunk, offset),
+        return 0 == TreeRecord.compare(
+            chunk, TreeRecord.valueOffset(chunk, offset), TreeRecord.valueLength(chunk, offset),
             command.buffer, expectedOffset, expectedLength);
     }
 
@@ -412,7 +425,7 @@ public final class KvStateMachine implements StateMachine
     boolean set(
         final long oldRecord, final long index, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
-        final long oldBytes = KvArena.NULL == oldRecord ? 0 : usedBytesOf(oldRecord);
+        final long oldBytes = Arena.NULL == oldRecord ? 0 : usedBytesOf(oldRecord);
         final boolean hasRoom = hasRoomFor(usedBytes(command.keyLength, valueLength, false) - oldBytes);
         if (hasRoom)
         {
@@ -431,22 +444,22 @@ public final class KvStateMachine implements StateMachine
     void replace(
         final long oldRecord, final long index, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
-        final long oldBytes = KvArena.NULL == oldRecord ? 0 : usedBytesOf(oldRecord);
-        if (KvArena.NULL != oldRecord)
+        final long oldBytes = Arena.NULL == oldRecord ? 0 : usedBytesOf(oldRecord);
+        if (Arena.NULL != oldRecord)
         {
             locks.onRemoved(oldRecord);
             expiry.onRemoved(oldRecord);
         }
-        final int length = KvRecord.length(command.keyLength, valueLength, 0 != command.expiryNs);
-        if (KvArena.NULL == oldRecord)
+        final int length = TreeRecord.length(command.keyLength, valueLength, 0 != command.expiryNs);
+        if (Arena.NULL == oldRecord)
         {
             final long record = arena.allocate(length);
             write(record, index, value, valueOffset, valueLength);
             tree.insert(record);
         }
-        else if (KvArena.isSameBlock(length, KvRecord.length(arena, oldRecord)) && !snapshot.isNeeded(oldRecord))
+        else if (Arena.isSameBlock(length, TreeRecord.length(arena, oldRecord)) && !walk.isNeeded(oldRecord))
         {
-            hashSum -= KvRecord.hash(arena.chunk(oldRecord), KvArena.offset(oldRecord));
+            hashSum -= TreeRecord.hash(arena.chunk(oldRecord), Arena.offset(oldRecord));
             usedBytes -= oldBytes;
             write(oldRecord, index, value, valueOffset, valueLength);
         }
@@ -475,14 +488,14 @@ public final class KvStateMachine implements StateMachine
     {
         final int keyLength = command.keyLength;
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final int keyOffset = offset + KvRecord.KEY_OFFSET;
-        KvRecord.putLengths(chunk, offset, keyLength, valueLength, command.expiryNs);
-        chunk.putLong(offset + KvRecord.VERSION_OFFSET, index);
+        final int offset = Arena.offset(record);
+        final int keyOffset = offset + TreeRecord.KEY_OFFSET;
+        TreeRecord.putLengths(chunk, offset, keyLength, valueLength, command.expiryNs);
+        chunk.putLong(offset + TreeRecord.VERSION_OFFSET, index);
         chunk.putBytes(keyOffset, command.buffer, command.keyOffset, keyLength);
         chunk.putBytes(keyOffset + keyLength, value, valueOffset, valueLength);
-        final long hash = KvRecord.hashOf(chunk, offset);
-        chunk.putLong(offset + KvRecord.HASH_OFFSET, hash);
+        final long hash = TreeRecord.hashOf(chunk, offset);
+        chunk.putLong(offset + TreeRecord.HASH_OFFSET, hash);
         hashSum += hash;
         usedBytes += usedBytesOf(record);
         lastVersion = index;
@@ -494,25 +507,18 @@ public final class KvStateMachine implements StateMachine
     /** No longer counts a record, and frees its block unless a snapshot still needs it. */
     private void release(final long record)
     {
-        hashSum -= KvRecord.hash(arena.chunk(record), KvArena.offset(record));
+        hashSum -= TreeRecord.hash(arena.chunk(record), Arena.offset(record));
         usedBytes -= usedBytesOf(record);
         Invariant.check(usedBytes >= 0, "no more is taken out than was put in", usedBytes);
-        if (snapshot.isNeeded(record))
-        {
-            snapshot.keep(record);
-        }
-        else
-        {
-            arena.free(record, KvRecord.length(arena, record));
-        }
+        walk.release(record);
     }
 
     long usedBytesOf(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return usedBytes(
-            KvRecord.keyLength(chunk, offset), KvRecord.valueLength(chunk, offset), KvRecord.isExpiring(chunk, offset));
+        final int offset = Arena.offset(record);
+        return usedBytes(TreeRecord.keyLength(chunk, offset), TreeRecord.valueLength(chunk, offset),
+            TreeRecord.isExpiring(chunk, offset));
     }
 
     /** What a key and its value count. One that expires is also in an index. */
@@ -523,7 +529,7 @@ public final class KvStateMachine implements StateMachine
 
     int valueLength(final long record)
     {
-        return KvRecord.valueLength(arena.chunk(record), KvArena.offset(record));
+        return TreeRecord.valueLength(arena.chunk(record), Arena.offset(record));
     }
 
     void answer(final Reply reply, final int status, final long version)

@@ -1,8 +1,9 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.TreeRecord;
 import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Reads a TXN in place. {@link #wrap} checks all of its bytes, because they come from clients; the other methods visit
@@ -109,7 +110,7 @@ final class KvTransactionDecoder
                 return KvStatus.TOO_LARGE;
             }
             if (!isConditions && i > 0 &&
-                KvRecord.compare(buffer, lastOffset, lastLength, buffer, keyOffset, keyLength) >= 0)
+                TreeRecord.compare(buffer, lastOffset, lastLength, buffer, keyOffset, keyLength) >= 0)
             {
                 return KvStatus.MALFORMED;
             }

@@ -1,12 +1,14 @@
 package io.ukehi.kv;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
+import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.TreeRecord;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Carries out transactions: either all operations of a list or none. A first pass finds out whether the reply and the
@@ -94,11 +96,11 @@ final class KvTransactions
             length += KvCodec.ENTRY_HEADER_LENGTH + transaction.keyLength;
             if (KvCodec.OP_GET == transaction.kind)
             {
-                length += KvArena.NULL == record ? 0 : store.valueLength(record);
+                length += Arena.NULL == record ? 0 : store.valueLength(record);
             }
             else
             {
-                growth -= KvArena.NULL == record ? 0 : store.usedBytesOf(record);
+                growth -= Arena.NULL == record ? 0 : store.usedBytesOf(record);
             }
             if (KvCodec.OP_PUT == transaction.kind)
             {
@@ -116,16 +118,16 @@ final class KvTransactions
         final int keyLength = transaction.keyLength;
         int valueLength = 0;
         long version = KvCodec.NO_VERSION;
-        if (KvArena.NULL != record)
+        if (Arena.NULL != record)
         {
             final UnsafeBuffer chunk = store.arena().chunk(record);
-            final int offset = KvArena.offset(record);
-            version = KvRecord.version(chunk, offset);
+            final int offset = Arena.offset(record);
+            version = TreeRecord.version(chunk, offset);
             if (KvCodec.OP_GET == transaction.kind)
             {
-                valueLength = KvRecord.valueLength(chunk, offset);
+                valueLength = TreeRecord.valueLength(chunk, offset);
                 to.putBytes(at + KvCodec.ENTRY_HEADER_LENGTH + keyLength, chunk,
-                    KvRecord.valueOffset(chunk, offset), valueLength);
+                    TreeRecord.valueOffset(chunk, offset), valueLength);
             }
         }
         if (KvCodec.OP_PUT == transaction.kind)
@@ -134,7 +136,7 @@ final class KvTransactions
             command.expiryNs = 0 == transaction.ttlNs ? 0 : header.clusterTimeNs() + transaction.ttlNs;
             store.replace(record, version, command.buffer, command.valueOffset, command.valueLength);
         }
-        else if (KvCodec.OP_DELETE == transaction.kind && KvArena.NULL != record)
+        else if (KvCodec.OP_DELETE == transaction.kind && Arena.NULL != record)
         {
             store.remove(record);
         }

@@ -1,15 +1,16 @@
 package io.ukehi.kv;
 
+import io.ukehi.internal.table.TreeVerifier;
+import java.util.Random;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.Random;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 class KvCodecTest
 {
@@ -82,7 +83,7 @@ class KvCodecTest
             ok += KvStatus.OK == status ? 1 : 0;
         }
         assertEquals(kv.store.stateDigest(), replica.store.stateDigest());
-        KvTreeVerifier.verify(kv.store);
+        TreeVerifier.verify(kv.store.arena(), kv.store.tree());
         assertTrue(ok > 1000, "some are commands all the same: " + ok);
     }
 

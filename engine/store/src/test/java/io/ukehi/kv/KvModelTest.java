@@ -1,10 +1,6 @@
 package io.ukehi.kv;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.internal.table.TreeVerifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -16,6 +12,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Random commands against a {@link TreeMap}, seed by seed. A failure names its seed. */
 class KvModelTest
@@ -351,7 +352,7 @@ class KvModelTest
 
         private void verify()
         {
-            final long hashSum = KvTreeVerifier.verify(kv.store);
+            final long hashSum = TreeVerifier.verify(kv.store.arena(), kv.store.tree());
             assertEquals(model.size(), kv.store.size(), at());
             long used = 0;
             for (final Map.Entry<byte[], Versioned> entry : model.entrySet())

@@ -1,12 +1,7 @@
 package io.ukehi.kv;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.internal.table.TreeRecord;
+import io.ukehi.internal.table.TreeVerifier;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
@@ -17,6 +12,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A snapshot has the state at its beginning, even if the store changes while the snapshot is written. */
 class KvSnapshotTest
@@ -115,11 +117,11 @@ class KvSnapshotTest
                 }
             }
             second.close();
-            KvTreeVerifier.verify(kv.store);
+            TreeVerifier.verify(kv.store.arena(), kv.store.tree());
             assertSame(undisturbed.records, disturbed.records, seed);
 
             final KvHarness loaded = load(disturbed.records);
-            KvTreeVerifier.verify(loaded.store);
+            TreeVerifier.verify(loaded.store.arena(), loaded.store.tree());
             assertEquals(digest, loaded.store.stateDigest(), "seed " + seed);
             assertEquals(size, loaded.store.size());
             assertEquals(usedBytes, loaded.store.usedBytes());
@@ -197,7 +199,7 @@ class KvSnapshotTest
         {
             final byte[] flipped = record.clone();
             flipped[bit / 8] ^= (byte)(1 << bit % 8);
-            if (bit / 8 < KvRecord.VERSION_OFFSET || bit / 8 >= KvRecord.HASH_OFFSET)
+            if (bit / 8 < TreeRecord.VERSION_OFFSET || bit / 8 >= TreeRecord.HASH_OFFSET)
             {
                 assertThrows(IllegalArgumentException.class, () -> load(List.of(flipped)), "bit " + bit);
             }

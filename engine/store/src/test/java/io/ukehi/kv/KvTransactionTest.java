@@ -1,11 +1,6 @@
 package io.ukehi.kv;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.internal.table.TreeVerifier;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import java.util.List;
@@ -13,6 +8,12 @@ import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Transactions and keys that expire: limits, refusals and snapshots. {@link KvModelTest} checks their behaviour. */
 class KvTransactionTest
@@ -113,7 +114,7 @@ class KvTransactionTest
             refused += KvStatus.MALFORMED == kv.apply(random.nextInt(8) > 0 ? length : random.nextInt(length)) ? 1 : 0;
         }
         assertTrue(refused > 10_000 && refused < 50_000, "refused " + refused);
-        KvTreeVerifier.verify(kv.store);
+        TreeVerifier.verify(kv.store.arena(), kv.store.tree());
     }
 
     @Test

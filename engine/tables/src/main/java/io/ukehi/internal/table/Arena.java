@@ -1,4 +1,4 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import io.ukehi.internal.assertion.Invariant;
 import java.nio.ByteBuffer;
@@ -27,10 +27,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@value #CHUNK_SHIFT}; blocks begin at multiples of 16 and never cross chunks. Address 0 is no block. Allocates on
  * the heap only when it grows by a chunk. Owned by one thread.
  */
-final class KvArena
+public final class Arena
 {
     /** Knows what the blocks contain. No block in use has {@link Integer#MIN_VALUE} as its second int. */
-    interface Owner
+    public interface Owner
     {
         /** Length of a block in use, as it was allocated. */
         int length(long block);
@@ -40,10 +40,10 @@ final class KvArena
     }
 
     /** The address of no block. */
-    static final long NULL = 0;
+    public static final long NULL = 0;
 
     /** Largest block in bytes. */
-    static final int MAX_BLOCK_LENGTH = 1 << 20;
+    public static final int MAX_BLOCK_LENGTH = 1 << 20;
 
     /** Just below what the most awkward size reaches: two blocks of 768 KiB in a chunk. */
     static final int FILL_PERCENT = 74;
@@ -70,6 +70,8 @@ final class KvArena
      * keeps ahead of allocation.
      */
     private static final int MOVES_PER_BYTE = 8;
+    /** What it counts in moved bytes to take a block out of its list. A chunk then costs at most half of its length. */
+    private static final int UNLISTING_COST = MIN_BLOCK_LENGTH / 2;
 
     private final ChunksAhead memory = new ChunksAhead();
     private final IntArrayList spares = new IntArrayList();
@@ -90,8 +92,10 @@ final class KvArena
     private long rest = 0;
     private long restLimit = 0;
     private long allocatedBytes = 0;
-    /** Next block of the chunk that is being emptied, whose free blocks are in no list; NULL if there is none. */
+    /** Next block to move out of the chunk that is being emptied; NULL if there is no such chunk. */
     private long sweep = NULL;
+    /** The free blocks of that chunk below this address are in no list. Nothing moves before that is true of all. */
+    private long unlistedLimit = NULL;
     private long bytesToMove = 0;
 
     /**
@@ -101,10 +105,15 @@ final class KvArena
      * @return its address.
      * @throws OutOfMemoryError if the process has no memory for it.
      */
-    long allocate(final int length)
+    public long allocate(final int length)
     {
-        bytesToMove += (long)MOVES_PER_BYTE * length;
-        return take(sizeClass(length));
+        final int sizeClass = sizeClass(length);
+        // A free block of the right size takes no room that compaction would have to win back.
+        if (NULL == freeHeads[sizeClass])
+        {
+            bytesToMove += (long)MOVES_PER_BYTE * length;
+        }
+        return take(sizeClass);
     }
 
     private long take(final int sizeClass)
@@ -149,13 +158,18 @@ final class KvArena
      * Moves blocks if too much memory is lost between them, in proportion to what was allocated since the last call.
      * The caller must hold no address that the owner does not know.
      */
-    void compact(final Owner owner)
+    public void compact(final Owner owner)
     {
         while (bytesToMove > 0 && (NULL != sweep || isWasteful()))
         {
             if (NULL == sweep)
             {
-                beginSweep(owner);
+                beginSweep();
+            }
+            if (number(unlistedLimit) == number(sweep))
+            {
+                unlistNext(owner);
+                continue;
             }
             final long from = sweep;
             final int length = lengthAt(from, owner);
@@ -184,9 +198,8 @@ final class KvArena
         return spares.size() < SPARE_CHUNKS && 100 * allocatedBytes < FILL_PERCENT * filledChunks * CHUNK_LENGTH;
     }
 
-    private void beginSweep(final Owner owner)
+    private void beginSweep()
     {
-        freeRest();
         int emptiest = 0;
         for (int i = 1; i <= chunkCount; i++)
         {
@@ -196,16 +209,23 @@ final class KvArena
             }
         }
         sweep = (long)emptiest << CHUNK_SHIFT;
-        long at = sweep;
-        while (number(at) == emptiest)
+        unlistedLimit = sweep;
+    }
+
+    /** One block at a time, because the neighbours of 65,536 blocks in their lists take milliseconds to reach. */
+    private void unlistNext(final Owner owner)
+    {
+        if (number(rest) == number(sweep))
         {
-            final int length = lengthAt(at, owner);
-            if (isFree(at) && length >= MIN_BLOCK_LENGTH)
-            {
-                unlink(sizeClass(length), at);
-            }
-            at += length;
+            freeRest();
         }
+        final int length = lengthAt(unlistedLimit, owner);
+        if (isFree(unlistedLimit) && length >= MIN_BLOCK_LENGTH)
+        {
+            unlink(sizeClass(length), unlistedLimit);
+        }
+        unlistedLimit += length;
+        bytesToMove -= UNLISTING_COST;
     }
 
     private boolean isFree(final long address)
@@ -224,7 +244,7 @@ final class KvArena
      * @param address of the block.
      * @param length  with which it was allocated, or another one of the same size class.
      */
-    void free(final long address, final int length)
+    public void free(final long address, final int length)
     {
         final int sizeClass = sizeClass(length);
         allocatedBytes -= blockLength(sizeClass);
@@ -234,13 +254,13 @@ final class KvArena
     }
 
     /** Whether both lengths need a block of the same size, so that one can replace the other. */
-    static boolean isSameBlock(final int lengthA, final int lengthB)
+    public static boolean isSameBlock(final int lengthA, final int lengthB)
     {
         return sizeClass(lengthA) == sizeClass(lengthB);
     }
 
     /** The chunk that contains an address. */
-    UnsafeBuffer chunk(final long address)
+    public UnsafeBuffer chunk(final long address)
     {
         return chunks[number(address)];
     }
@@ -251,28 +271,39 @@ final class KvArena
     }
 
     /** Offset of an address in its chunk, in bytes. */
-    static int offset(final long address)
+    public static int offset(final long address)
     {
         return (int)address & OFFSET_MASK;
     }
 
     /** Bytes in blocks that are in use, rounding included. */
-    long allocatedBytes()
+    public long allocatedBytes()
     {
         return allocatedBytes;
     }
 
     /** Bytes taken from the operating system. */
-    long capacity()
+    public long capacity()
     {
         return (long)chunkCount << CHUNK_SHIFT;
+    }
+
+    /** Frees all blocks, and keeps the chunks for later ones. Returning a large arena would hold up the duty cycle. */
+    public void clear()
+    {
+        forgetBlocks();
+        for (int i = chunkCount; i >= 1; i--)
+        {
+            fills[i] = CHUNK_LENGTH;
+            spares.pushInt(i);
+        }
     }
 
     /**
      * Returns all memory. Later calls fail with a null pointer, so they cannot reach memory that has another use by
      * then.
      */
-    void close()
+    public void close()
     {
         for (int i = 1; i <= chunkCount; i++)
         {
@@ -281,11 +312,16 @@ final class KvArena
             BufferUtil.free(chunk);
         }
         Arrays.fill(chunks, null);
+        chunkCount = 0;
+        forgetBlocks();
+    }
+
+    private void forgetBlocks()
+    {
         Arrays.fill(freeHeads, NULL);
         spares.clear();
         rest = restLimit;
         sweep = NULL;
-        chunkCount = 0;
         freeClasses = 0;
         bump = 0;
         bumpLimit = 0;
@@ -367,7 +403,8 @@ final class KvArena
             blockLength(sizeClass) <= CHUNK_LENGTH, "a block lies within a chunk", address);
         chunk(address).putInt(offset(address), blockLength(sizeClass));
         chunk(address).putInt(offset(address) + MARK_OFFSET, FREE);
-        if (blockLength(sizeClass) >= MIN_BLOCK_LENGTH && number(address) != number(sweep))
+        final boolean isUnlisted = number(address) == number(sweep) && address < unlistedLimit;
+        if (blockLength(sizeClass) >= MIN_BLOCK_LENGTH && !isUnlisted)
         {
             link(address, freeHeads[sizeClass]);
             freeHeads[sizeClass] = address;

@@ -1,24 +1,24 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import io.ukehi.internal.assertion.Invariant;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A B+ tree over the records of a {@link KvArena}, in unsigned byte order of their keys, on {@link KvNodes}.
+ * A B+ tree over the records of an {@link Arena}, in unsigned byte order of their keys, on {@link TreeNodes}.
  * <p>
  * Each node has the first eight bytes of its keys, so that most steps of a search stay within the node. An inner node
  * has no copies of keys. It refers to the least record below each child, and is updated when the first slot of a leaf
  * changes. An index has a number in place of these bytes, and so orders records by number, then by key.
  * <p>
- * Invariants: every node but the root has at least {@link KvNodes#MIN_COUNT} slots, an inner root two; all leaves have
- * the same depth. The order of records depends on the keys alone. The shape of the tree also depends on the history,
- * but has no effect on results.
+ * Invariants: every node but the root has at least {@link TreeNodes#MIN_COUNT} slots, an inner root two; all leaves
+ * have the same depth. The order of records depends on the keys alone. The shape of the tree also depends on the
+ * history, but has no effect on results.
  * <p>
  * An operation begins with {@link #locate}, which remembers the path; {@link #insert}, {@link #replace} and
  * {@link #remove} act where it ended. O(log n); allocates nothing on the heap. Owned by one thread.
  */
-final class KvTree
+public final class Tree
 {
     // With at least 15 slots in a node, 16 levels would have more records than there are addresses.
     private static final int MAX_DEPTH = 16;
@@ -26,10 +26,12 @@ final class KvTree
     // Instead of a depth: the tree has changed since the last search.
     private static final int NOT_LOCATED = -1;
 
+    private static final int SLOT_BITS = Integer.SIZE - Integer.numberOfLeadingZeros(TreeNodes.MAX_COUNT);
+
     private static final DirectBuffer NO_KEY = new UnsafeBuffer(new byte[0]);
 
-    private final KvArena arena;
-    final KvNodes nodes;
+    private final Arena arena;
+    final TreeNodes nodes;
     private final long[] pathNodes = new long[MAX_DEPTH];
     private final int[] pathSlots = new int[MAX_DEPTH];
     private int leafDepth = NOT_LOCATED;
@@ -37,18 +39,19 @@ final class KvTree
     private long locatedPrefix;
     private long root;
     private long size = 0;
+    private long insertions = 0;
     private long scanLeaf;
     private int scanSlot;
 
-    KvTree(final KvArena arena)
+    public Tree(final Arena arena)
     {
         this.arena = arena;
-        this.nodes = new KvNodes(arena);
+        this.nodes = new TreeNodes(arena);
         this.root = nodes.newNode(0);
     }
 
     /** Starts again with an emptied arena. */
-    void reset()
+    public void reset()
     {
         root = nodes.newNode(0);
         size = 0;
@@ -56,43 +59,67 @@ final class KvTree
     }
 
     /** Frees the memory of an empty tree, which is not used again. */
-    void release()
+    public void release()
     {
         Invariant.check(0 == size, "a tree that is given back is empty", size);
         nodes.free(root);
-        root = KvArena.NULL;
+        root = Arena.NULL;
     }
 
     /** Number of records. */
-    long size()
+    public long size()
     {
         return size;
+    }
+
+    /** Number of records that were ever inserted. */
+    long insertions()
+    {
+        return insertions;
+    }
+
+    /** Whether a block of the arena is a node, of this tree or another one. Otherwise it is a record. */
+    public boolean isNode(final long block)
+    {
+        return nodes.isNode(block);
+    }
+
+    /** Length of a node or a record of any tree in the arena. */
+    public int blockLength(final long block)
+    {
+        return nodes.isNode(block) ? nodes.length(block) : TreeRecord.length(arena, block);
+    }
+
+    /** The least record below a node of any tree in the arena; {@link Arena#NULL} for the root of an empty tree. */
+    public long leastRecord(final long node)
+    {
+        return 0 == nodes.count(node) ? Arena.NULL : nodes.record(node, 0);
     }
 
     /**
      * Looks for a key, and remembers the place.
      *
-     * @return its record, or {@link KvArena#NULL}.
+     * @return its record, or {@link Arena#NULL}.
      */
-    long locate(final DirectBuffer key, final int keyOffset, final int keyLength)
+    public long locate(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        return locate(KvRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength);
+        return locate(TreeRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength);
     }
 
     /** Looks for the key of a record. */
-    long locate(final long record)
+    public long locate(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return locate(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+        final int offset = Arena.offset(record);
+        return locate(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
     }
 
     /** Looks for the key of a record among those with a prefix. */
-    long locate(final long prefix, final long record)
+    public long locate(final long prefix, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return locate(prefix, chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+        final int offset = Arena.offset(record);
+        return locate(prefix, chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
     }
 
     private long locate(final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
@@ -116,16 +143,16 @@ final class KvTree
         pathNodes[depth] = node;
         pathSlots[depth] = isFound ? found : ~found;
         leafDepth = depth;
-        return isFound ? nodes.record(node, found) : KvArena.NULL;
+        return isFound ? nodes.record(node, found) : Arena.NULL;
     }
 
     /** Inserts a record whose key {@link #locate} did not find. */
-    void insert(final long record)
+    public void insert(final long record)
     {
         Invariant.check(leafDepth >= 0 && !isFound, "only a key located in vain is inserted");
         long prefix = locatedPrefix;
         long least = record;
-        long child = KvArena.NULL;
+        long child = Arena.NULL;
         int depth = leafDepth;
         int slot = pathSlots[depth];
         if (0 == slot)
@@ -136,7 +163,7 @@ final class KvTree
                 nodes.putSlot(pathNodes[i], 0, prefix, record);
             }
         }
-        while (KvNodes.MAX_COUNT == nodes.count(pathNodes[depth]))
+        while (TreeNodes.MAX_COUNT == nodes.count(pathNodes[depth]))
         {
             final long left = pathNodes[depth];
             final long right = nodes.split(left);
@@ -164,11 +191,12 @@ final class KvTree
         }
         nodes.insertSlot(pathNodes[depth], slot, prefix, least, child);
         size++;
+        insertions++;
         leafDepth = NOT_LOCATED;
     }
 
     /** Replaces the record just located by another one with the same key. */
-    void replace(final long record)
+    public void replace(final long record)
     {
         Invariant.check(leafDepth >= 0 && isFound, "only a located key is replaced");
         final int slot = pathSlots[leafDepth];
@@ -178,7 +206,7 @@ final class KvTree
     }
 
     /** Removes the record just located. The caller frees its block. */
-    void remove()
+    public void remove()
     {
         Invariant.check(leafDepth >= 0 && isFound, "only a located key is removed");
         nodes.removeSlot(pathNodes[leafDepth], pathSlots[leafDepth]);
@@ -187,13 +215,13 @@ final class KvTree
         {
             carryLeastUp();
         }
-        for (int depth = leafDepth; depth > 0 && nodes.count(pathNodes[depth]) < KvNodes.MIN_COUNT; depth--)
+        for (int depth = leafDepth; depth > 0 && nodes.count(pathNodes[depth]) < TreeNodes.MIN_COUNT; depth--)
         {
             final long parent = pathNodes[depth - 1];
             final int leftSlot = Math.max(0, pathSlots[depth - 1] - 1);
             final long left = nodes.child(parent, leftSlot);
             final long right = nodes.child(parent, leftSlot + 1);
-            if (nodes.count(left) + nodes.count(right) > KvNodes.MAX_COUNT)
+            if (nodes.count(left) + nodes.count(right) > TreeNodes.MAX_COUNT)
             {
                 nodes.balance(left, right);
                 nodes.putSlot(parent, leftSlot + 1, nodes.prefix(right, 0), nodes.record(right, 0));
@@ -215,16 +243,16 @@ final class KvTree
      * Begins a walk in order of keys, at the given key or after it. It is valid until the tree changes.
      *
      * @param isAfter whether to skip the key itself.
-     * @return the first record, or {@link KvArena#NULL} at the end.
+     * @return the first record, or {@link Arena#NULL} at the end.
      */
-    long seek(final DirectBuffer key, final int keyOffset, final int keyLength, final boolean isAfter)
+    public long seek(final DirectBuffer key, final int keyOffset, final int keyLength, final boolean isAfter)
     {
         locate(key, keyOffset, keyLength);
         return beginWalk(isAfter);
     }
 
-    /** The first record whose prefix is not below the given one, unsigned; or {@link KvArena#NULL}. */
-    long seek(final long prefix)
+    /** The first record whose prefix is not below the given one, unsigned; or {@link Arena#NULL}. */
+    public long seek(final long prefix)
     {
         locate(prefix, NO_KEY, 0, 0);
         return beginWalk(false);
@@ -237,15 +265,84 @@ final class KvTree
         return scanRecord();
     }
 
-    /** The next record of the walk; {@link KvArena#NULL} at the end. */
-    long seekNext()
+    /** The next record of the walk; {@link Arena#NULL} at the end. */
+    public long seekNext()
     {
         scanSlot++;
         return scanRecord();
     }
 
+    /**
+     * Begins a walk against the order of keys, at the given key or before it. It is valid until the tree changes.
+     *
+     * @param isBefore whether to skip the key itself.
+     * @return the first record, or {@link Arena#NULL} if there is none.
+     */
+    public long seekBack(final DirectBuffer key, final int keyOffset, final int keyLength, final boolean isBefore)
+    {
+        locate(key, keyOffset, keyLength);
+        scanLeaf = pathNodes[leafDepth];
+        scanSlot = pathSlots[leafDepth] - (isFound && !isBefore ? 0 : 1);
+        if (scanSlot >= 0)
+        {
+            return nodes.record(scanLeaf, scanSlot);
+        }
+        for (int depth = leafDepth - 1; depth >= 0; depth--)
+        {
+            if (pathSlots[depth] > 0)
+            {
+                return seekLastBelow(nodes.child(pathNodes[depth], pathSlots[depth] - 1));
+            }
+        }
+        return Arena.NULL;
+    }
+
+    /** Begins a walk at the last record, and returns it; {@link Arena#NULL} if the tree is empty. */
+    public long seekLast()
+    {
+        return 0 == size ? Arena.NULL : seekLastBelow(root);
+    }
+
+    private long seekLastBelow(final long node)
+    {
+        scanLeaf = node;
+        while (nodes.level(scanLeaf) > 0)
+        {
+            scanLeaf = nodes.child(scanLeaf, nodes.count(scanLeaf) - 1);
+        }
+        scanSlot = nodes.count(scanLeaf) - 1;
+        return nodes.record(scanLeaf, scanSlot);
+    }
+
+    /** The previous record of the walk; {@link Arena#NULL} before the first one. */
+    public long seekPrevious()
+    {
+        if (scanSlot > 0)
+        {
+            return nodes.record(scanLeaf, --scanSlot);
+        }
+        // A leaf has no link to its left neighbour.
+        final long record = nodes.record(scanLeaf, 0);
+        final UnsafeBuffer chunk = arena.chunk(record);
+        final int offset = Arena.offset(record);
+        return seekBack(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset), true);
+    }
+
+    /** The place of the walk, so that several walks can take turns. It is valid until the tree changes. */
+    public long place()
+    {
+        return scanLeaf << SLOT_BITS | scanSlot;
+    }
+
+    /** Continues a walk at its {@link #place()}. */
+    public void resume(final long place)
+    {
+        scanLeaf = place >>> SLOT_BITS;
+        scanSlot = (int)place & (1 << SLOT_BITS) - 1;
+    }
+
     /** A node was copied. Refers to the copy if the node belongs to this tree, and returns whether it does. */
-    boolean onNodeMoved(final long from, final long to)
+    public boolean onNodeMoved(final long from, final long to)
     {
         if (from == root)
         {
@@ -264,19 +361,19 @@ final class KvTree
             return false;
         }
         nodes.putChild(pathNodes[depth - 1], pathSlots[depth - 1], to);
-        long left = KvArena.NULL;
+        long left = Arena.NULL;
         for (int i = 0; i < depth; i++)
         {
             if (pathSlots[i] > 0)
             {
                 left = nodes.child(pathNodes[i], pathSlots[i] - 1);
             }
-            else if (KvArena.NULL != left)
+            else if (Arena.NULL != left)
             {
                 left = nodes.child(left, nodes.count(left) - 1);
             }
         }
-        if (KvArena.NULL != left)
+        if (Arena.NULL != left)
         {
             nodes.putNext(left, to);
         }
@@ -294,9 +391,9 @@ final class KvTree
         while (scanSlot >= nodes.count(scanLeaf))
         {
             final long next = nodes.next(scanLeaf);
-            if (KvArena.NULL == next)
+            if (Arena.NULL == next)
             {
-                return KvArena.NULL;
+                return Arena.NULL;
             }
             scanLeaf = next;
             scanSlot = 0;

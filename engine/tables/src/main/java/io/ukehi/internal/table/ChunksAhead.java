@@ -1,4 +1,4 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;

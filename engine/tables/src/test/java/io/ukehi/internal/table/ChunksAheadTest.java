@@ -1,4 +1,4 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;

@@ -1,4 +1,4 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -15,36 +15,40 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |     i32     |      i32      |    i64     |   i64    |       |         |   i64    |
  *  +-------------+---------------+------------+----------+-------+---------+----------+
  * </pre>
- * Only a key that expires has an expiry, in cluster time. The highest bit of its key length is set.
+ * Only a key that expires has an expiry, in cluster time. The highest bit of its key length is set. The version tells a
+ * {@link SnapshotWalk} whether the record is newer than the frozen state.
  * <p>
  * The stored hash of key and value makes it cheap to remove a pair from the state's digest, even if the value is long.
  * Methods are pure functions of their arguments.
  */
-final class KvRecord
+public final class TreeRecord
 {
+    /** Longest key in bytes. */
+    public static final int MAX_KEY_LENGTH = 4096;
+
     static final int KEY_LENGTH_OFFSET = 0;
     static final int VALUE_LENGTH_OFFSET = 4;
-    static final int VERSION_OFFSET = 8;
-    static final int HASH_OFFSET = 16;
-    static final int KEY_OFFSET = 24;
+    public static final int VERSION_OFFSET = 8;
+    public static final int HASH_OFFSET = 16;
+    public static final int KEY_OFFSET = 24;
     private static final int EXPIRES = 1 << 31;
 
     private static final long PRIME_1 = 0x9E3779B185EBCA87L;
     private static final long PRIME_2 = 0xC2B2AE3D27D4EB4FL;
     private static final long PRIME_3 = 0x165667B19E3779F9L;
 
-    private KvRecord()
+    private TreeRecord()
     {
     }
 
     /** Length of a record. */
-    static int length(final int keyLength, final int valueLength, final boolean isExpiring)
+    public static int length(final int keyLength, final int valueLength, final boolean isExpiring)
     {
         return KEY_OFFSET + keyLength + valueLength + (isExpiring ? Long.BYTES : 0);
     }
 
     /** Writes the lengths, and the expiry unless it is 0. */
-    static void putLengths(
+    public static void putLengths(
         final UnsafeBuffer chunk, final int offset, final int keyLength, final int valueLength, final long expiryNs)
     {
         chunk.putInt(offset + KEY_LENGTH_OFFSET, 0 == expiryNs ? keyLength : keyLength | EXPIRES);
@@ -55,20 +59,20 @@ final class KvRecord
         }
     }
 
-    static boolean isExpiring(final UnsafeBuffer chunk, final int offset)
+    public static boolean isExpiring(final UnsafeBuffer chunk, final int offset)
     {
         return chunk.getInt(offset + KEY_LENGTH_OFFSET) < 0;
     }
 
     /** Cluster time at which the key expires; 0 if it does not. */
-    static long expiryNs(final UnsafeBuffer chunk, final int offset)
+    public static long expiryNs(final UnsafeBuffer chunk, final int offset)
     {
         return isExpiring(chunk, offset) ?
             chunk.getLong(valueOffset(chunk, offset) + valueLength(chunk, offset)) : 0;
     }
 
     /** Computes the hash of a record from its content. */
-    static long hashOf(final UnsafeBuffer chunk, final int offset)
+    public static long hashOf(final UnsafeBuffer chunk, final int offset)
     {
         final long hash = hashOf(
             chunk, offset + KEY_OFFSET, keyLength(chunk, offset), valueLength(chunk, offset));
@@ -76,34 +80,34 @@ final class KvRecord
     }
 
     /** Length of a record in an arena. */
-    static int length(final KvArena arena, final long record)
+    public static int length(final Arena arena, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
+        final int offset = Arena.offset(record);
         return length(keyLength(chunk, offset), valueLength(chunk, offset), isExpiring(chunk, offset));
     }
 
-    static int keyLength(final UnsafeBuffer chunk, final int offset)
+    public static int keyLength(final DirectBuffer chunk, final int offset)
     {
         return chunk.getInt(offset + KEY_LENGTH_OFFSET) & ~EXPIRES;
     }
 
-    static int valueLength(final UnsafeBuffer chunk, final int offset)
+    public static int valueLength(final UnsafeBuffer chunk, final int offset)
     {
         return chunk.getInt(offset + VALUE_LENGTH_OFFSET);
     }
 
-    static int valueOffset(final UnsafeBuffer chunk, final int offset)
+    public static int valueOffset(final UnsafeBuffer chunk, final int offset)
     {
         return offset + KEY_OFFSET + keyLength(chunk, offset);
     }
 
-    static long version(final UnsafeBuffer chunk, final int offset)
+    public static long version(final UnsafeBuffer chunk, final int offset)
     {
         return chunk.getLong(offset + VERSION_OFFSET);
     }
 
-    static long hash(final UnsafeBuffer chunk, final int offset)
+    public static long hash(final UnsafeBuffer chunk, final int offset)
     {
         return chunk.getLong(offset + HASH_OFFSET);
     }
@@ -112,7 +116,7 @@ final class KvRecord
      * The first eight bytes of a key as an unsigned number with the same order as the keys. A shorter key is filled
      * with zeros.
      */
-    static long prefix(final DirectBuffer buffer, final int offset, final int keyLength)
+    public static long prefix(final DirectBuffer buffer, final int offset, final int keyLength)
     {
         if (keyLength >= Long.BYTES)
         {
@@ -127,7 +131,7 @@ final class KvRecord
     }
 
     /** Compares two keys by their unsigned bytes. If one is the beginning of the other, it comes first. */
-    static int compare(
+    public static int compare(
         final DirectBuffer a, final int offsetA, final int lengthA,
         final DirectBuffer b, final int offsetB, final int lengthB)
     {
@@ -154,11 +158,11 @@ final class KvRecord
     }
 
     /** Compares a key with that of a record in an arena. */
-    static int compare(
-        final DirectBuffer key, final int keyOffset, final int keyLength, final KvArena arena, final long record)
+    public static int compare(
+        final DirectBuffer key, final int keyOffset, final int keyLength, final Arena arena, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
+        final int offset = Arena.offset(record);
         return compare(key, keyOffset, keyLength, chunk, offset + KEY_OFFSET, keyLength(chunk, offset));
     }
 
@@ -167,7 +171,7 @@ final class KvRecord
      * bijection. So two pairs that differ in one word only never collide. The hash includes the length of the key. It
      * guards against errors, not against attackers who look for collisions.
      */
-    static long hashOf(final DirectBuffer buffer, final int offset, final int keyLength, final int valueLength)
+    public static long hashOf(final DirectBuffer buffer, final int offset, final int keyLength, final int valueLength)
     {
         final int end = offset + keyLength + valueLength;
         long hash = PRIME_3 + (((long)keyLength << 32) | valueLength);

@@ -1,11 +1,11 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import io.ukehi.internal.assertion.Invariant;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The nodes of a {@link KvTree}: blocks of a {@link KvArena}, named by their addresses.
+ * The nodes of a {@link Tree}: blocks of an {@link Arena}, named by their addresses.
  * <pre>
  *   0         4         8        16                264               512              760
  *  +---------+---------+--------+-----------------+-----------------+-----------------+
@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and prefix of the least key below it. {@code next} links the nodes of a level from left to right. Allocates nothing
  * on the heap. Owned by one thread.
  */
-final class KvNodes
+final class TreeNodes
 {
     static final int MAX_COUNT = 31;
     static final int MIN_COUNT = MAX_COUNT / 2;
@@ -32,9 +32,9 @@ final class KvNodes
     private static final int LEAF_LENGTH = CHILDREN_OFFSET;
     private static final int INNER_LENGTH = CHILDREN_OFFSET + MAX_COUNT * Long.BYTES;
 
-    private final KvArena arena;
+    private final Arena arena;
 
-    KvNodes(final KvArena arena)
+    TreeNodes(final Arena arena)
     {
         this.arena = arena;
     }
@@ -43,10 +43,10 @@ final class KvNodes
     {
         final long node = arena.allocate(level > 0 ? INNER_LENGTH : LEAF_LENGTH);
         final UnsafeBuffer chunk = arena.chunk(node);
-        final int offset = KvArena.offset(node);
+        final int offset = Arena.offset(node);
         chunk.putInt(offset + COUNT_OFFSET, 0);
         chunk.putInt(offset + LEVEL_OFFSET, ~level);
-        chunk.putLong(offset + NEXT_OFFSET, KvArena.NULL);
+        chunk.putLong(offset + NEXT_OFFSET, Arena.NULL);
         return node;
     }
 
@@ -69,32 +69,32 @@ final class KvNodes
 
     int count(final long node)
     {
-        return arena.chunk(node).getInt(KvArena.offset(node) + COUNT_OFFSET);
+        return arena.chunk(node).getInt(Arena.offset(node) + COUNT_OFFSET);
     }
 
     int level(final long node)
     {
-        return ~arena.chunk(node).getInt(KvArena.offset(node) + LEVEL_OFFSET);
+        return ~arena.chunk(node).getInt(Arena.offset(node) + LEVEL_OFFSET);
     }
 
     long next(final long node)
     {
-        return arena.chunk(node).getLong(KvArena.offset(node) + NEXT_OFFSET);
+        return arena.chunk(node).getLong(Arena.offset(node) + NEXT_OFFSET);
     }
 
     long prefix(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(KvArena.offset(node) + PREFIXES_OFFSET + slot * Long.BYTES);
+        return arena.chunk(node).getLong(Arena.offset(node) + PREFIXES_OFFSET + slot * Long.BYTES);
     }
 
     long record(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(KvArena.offset(node) + RECORDS_OFFSET + slot * Long.BYTES);
+        return arena.chunk(node).getLong(Arena.offset(node) + RECORDS_OFFSET + slot * Long.BYTES);
     }
 
     long child(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(KvArena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES);
+        return arena.chunk(node).getLong(Arena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES);
     }
 
     /**
@@ -107,7 +107,7 @@ final class KvNodes
         final long node, final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
     {
         final UnsafeBuffer chunk = arena.chunk(node);
-        final int nodeOffset = KvArena.offset(node);
+        final int nodeOffset = Arena.offset(node);
         int low = 0;
         int high = chunk.getInt(nodeOffset + COUNT_OFFSET);
         while (low < high)
@@ -117,7 +117,7 @@ final class KvNodes
             int comparison = Long.compareUnsigned(prefix, chunk.getLong(at + PREFIXES_OFFSET));
             if (0 == comparison)
             {
-                comparison = KvRecord.compare(key, keyOffset, keyLength, arena, chunk.getLong(at + RECORDS_OFFSET));
+                comparison = TreeRecord.compare(key, keyOffset, keyLength, arena, chunk.getLong(at + RECORDS_OFFSET));
                 if (0 == comparison)
                 {
                     return middle;
@@ -138,14 +138,14 @@ final class KvNodes
     void putSlot(final long node, final int slot, final long prefix, final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(node);
-        final int at = KvArena.offset(node) + slot * Long.BYTES;
+        final int at = Arena.offset(node) + slot * Long.BYTES;
         chunk.putLong(at + PREFIXES_OFFSET, prefix);
         chunk.putLong(at + RECORDS_OFFSET, record);
     }
 
     void putChild(final long node, final int slot, final long child)
     {
-        arena.chunk(node).putLong(KvArena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES, child);
+        arena.chunk(node).putLong(Arena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES, child);
     }
 
     void insertSlot(
@@ -229,19 +229,19 @@ final class KvNodes
         final long target, final int targetSlot, final int count)
     {
         arena.chunk(target).putBytes(
-            KvArena.offset(target) + array + targetSlot * Long.BYTES,
+            Arena.offset(target) + array + targetSlot * Long.BYTES,
             arena.chunk(source),
-            KvArena.offset(source) + array + sourceSlot * Long.BYTES,
+            Arena.offset(source) + array + sourceSlot * Long.BYTES,
             count * Long.BYTES);
     }
 
     private void putCount(final long node, final int count)
     {
-        arena.chunk(node).putInt(KvArena.offset(node) + COUNT_OFFSET, count);
+        arena.chunk(node).putInt(Arena.offset(node) + COUNT_OFFSET, count);
     }
 
     void putNext(final long node, final long next)
     {
-        arena.chunk(node).putLong(KvArena.offset(node) + NEXT_OFFSET, next);
+        arena.chunk(node).putLong(Arena.offset(node) + NEXT_OFFSET, next);
     }
 }

@@ -1,4 +1,4 @@
-package io.ukehi.kv;
+package io.ukehi.internal.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -6,27 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Checks every invariant of a tree, node by node. */
-final class KvTreeVerifier
+public final class TreeVerifier
 {
-    private final KvArena arena;
-    private final KvTree tree;
-    private final KvNodes nodes;
+    private final Arena arena;
+    private final Tree tree;
+    private final TreeNodes nodes;
     private long records;
     private long lastRecord;
     private long lastLeaf;
     private long hashSum;
 
-    private KvTreeVerifier(final KvStateMachine store)
+    private TreeVerifier(final Arena arena, final Tree tree)
     {
-        arena = store.arena();
-        tree = store.tree();
+        this.arena = arena;
+        this.tree = tree;
         nodes = tree.nodes;
     }
 
     /** Gives the sum of the hashes, computed anew from keys and values. */
-    static long verify(final KvStateMachine store)
+    public static long verify(final Arena arena, final Tree tree)
     {
-        final KvTreeVerifier verifier = new KvTreeVerifier(store);
+        final TreeVerifier verifier = new TreeVerifier(arena, tree);
         final long root = verifier.tree.root();
         if (verifier.nodes.level(root) > 0)
         {
@@ -34,9 +34,9 @@ final class KvTreeVerifier
         }
         verifier.verifyNode(root, true);
         assertEquals(verifier.tree.size(), verifier.records, "every record is reached");
-        if (KvArena.NULL != verifier.lastLeaf)
+        if (Arena.NULL != verifier.lastLeaf)
         {
-            assertEquals(KvArena.NULL, verifier.nodes.next(verifier.lastLeaf), "the last leaf has no next");
+            assertEquals(Arena.NULL, verifier.nodes.next(verifier.lastLeaf), "the last leaf has no next");
         }
         return verifier.hashSum;
     }
@@ -44,9 +44,9 @@ final class KvTreeVerifier
     private void verifyNode(final long node, final boolean isRoot)
     {
         final int count = nodes.count(node);
-        assertTrue(count <= KvNodes.MAX_COUNT && (isRoot || count >= KvNodes.MIN_COUNT), "fill of a node");
+        assertTrue(count <= TreeNodes.MAX_COUNT && (isRoot || count >= TreeNodes.MIN_COUNT), "fill of a node");
         final int level = nodes.level(node);
-        if (0 == level && KvArena.NULL != lastLeaf)
+        if (0 == level && Arena.NULL != lastLeaf)
         {
             assertEquals(node, nodes.next(lastLeaf), "leaves are linked from left to right");
         }
@@ -75,18 +75,18 @@ final class KvTreeVerifier
     private void verifyRecord(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        final int keyLength = KvRecord.keyLength(chunk, offset);
+        final int offset = Arena.offset(record);
+        final int keyLength = TreeRecord.keyLength(chunk, offset);
         if (0 != records)
         {
             final UnsafeBuffer lastChunk = arena.chunk(lastRecord);
-            final int lastOffset = KvArena.offset(lastRecord);
-            assertTrue(KvRecord.compare(
-                lastChunk, lastOffset + KvRecord.KEY_OFFSET, KvRecord.keyLength(lastChunk, lastOffset),
-                chunk, offset + KvRecord.KEY_OFFSET, keyLength) < 0, "keys rise");
+            final int lastOffset = Arena.offset(lastRecord);
+            assertTrue(TreeRecord.compare(
+                lastChunk, lastOffset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(lastChunk, lastOffset),
+                chunk, offset + TreeRecord.KEY_OFFSET, keyLength) < 0, "keys rise");
         }
-        final long hash = KvRecord.hashOf(chunk, offset);
-        assertEquals(hash, KvRecord.hash(chunk, offset), "the hash is that of the content");
+        final long hash = TreeRecord.hashOf(chunk, offset);
+        assertEquals(hash, TreeRecord.hash(chunk, offset), "the hash is that of the content");
         hashSum += hash;
         lastRecord = record;
         records++;
@@ -95,7 +95,7 @@ final class KvTreeVerifier
     private long prefix(final long record)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = KvArena.offset(record);
-        return KvRecord.prefix(chunk, offset + KvRecord.KEY_OFFSET, KvRecord.keyLength(chunk, offset));
+        final int offset = Arena.offset(record);
+        return TreeRecord.prefix(chunk, offset + TreeRecord.KEY_OFFSET, TreeRecord.keyLength(chunk, offset));
     }
 }

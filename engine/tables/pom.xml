@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.4.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <artifactId>ukehi-tables</artifactId>
+    <name>Ukehi tables</name>
+    <description>Ordered off-heap maps for state machines, with snapshots, digest, limit and undo.</description>
+
+    <dependencies>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId></dependency>
+
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+                <executions><execution><id>fixtures</id><phase>package</phase></execution></executions>
+            </plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+        </plugins>
+    </build>
+</project>
