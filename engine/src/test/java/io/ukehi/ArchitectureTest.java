@@ -55,7 +55,7 @@ class ArchitectureTest
         "internal.assertion", "internal.bounded", "internal.checksum", "internal.os", "internal.settings");
     private static final List<String> PARTS = List.of(
         "fencing", "log", "raft", "statemachine", "node", "client", "partition", "kv", "cli", "check", "codecs",
-        "tap", "push", "testkit", "bridge",
+        "tap", "push", "testkit", "bridge", "table", "internal.table",
         "internal.aeron", "internal.storage", "internal.segment", "internal.log", "internal.backup", "internal.timing",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
@@ -64,7 +64,7 @@ class ArchitectureTest
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
-        "fencing", "kv", "internal.storage", "internal.segment", "internal.log",
+        "fencing", "kv", "table", "internal.table", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.service", "internal.connection", "internal.bounded");
 
@@ -119,7 +119,9 @@ class ArchitectureTest
             "internal.statemachine internal.replica internal.transport internal.timing codecs.client', 'agrona'",
         "internal.http,         'codecs.client internal.tcp internal.timing', 'httpserver prometheus'",
         "node,                  'fencing log raft statemachine client internal codecs', 'agrona aeron'",
-        "kv,                    'statemachine client push raft codecs.client', 'agrona'",
+        "internal.table,        'statemachine', 'agrona'",
+        "table,                 'statemachine internal.table', 'agrona'",
+        "kv,                    'statemachine client push raft codecs.client internal.table', 'agrona'",
         "bridge,                'client push raft statemachine codecs.client internal', 'agrona aeron'",
         "check,                 '', 'agrona'",
         "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
@@ -273,7 +275,7 @@ class ArchitectureTest
     {
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
         noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ErrorPrinter.class)
-            .and().haveNameNotMatching(".*\\.kv\\.ChunksAhead.*")
+            .and().haveNameNotMatching(".*\\.table\\.ChunksAhead.*")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))

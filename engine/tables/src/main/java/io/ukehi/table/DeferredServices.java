@@ -1,0 +1,249 @@
+package io.ukehi.table;
+
+import io.ukehi.statemachine.Services;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Holds back a callback's calls of the engine's services until the callback has ended and was not refused. The engine
+ * can take back neither a message nor the end of a session, and does not tell the old deadline of a timer.
+ * <p>
+ * A call must return its result at once, and the engine's services cannot be asked without acting. So three tables
+ * repeat what the results depend on: the ids of the pending timers, and the number of the last message of each open
+ * session and of each topic. They are undone, digested and written into snapshots like all tables. When a call is made,
+ * its result is compared with the one that the callback got.
+ * <pre>
+ *   0          4            8        16                      24
+ *  +----------+------------+--------+-----------------------+-----------+
+ *  | kind i32 | length i32 | id i64 | deadline or result i64|  message  |     a call that is held back
+ *  +----------+------------+--------+-----------------------+-----------+
+ * </pre>
+ */
+final class DeferredServices implements Services
+{
+    private static final int SCHEDULE = 1;
+    private static final int CANCEL = 2;
+    private static final int PUSH = 3;
+    private static final int PUBLISH = 4;
+    private static final int CLOSE = 5;
+    private static final int LENGTH_OFFSET = 4;
+    private static final int ID_OFFSET = 8;
+    private static final int NUMBER_OFFSET = 16;
+    private static final int MESSAGE_OFFSET = 24;
+    private static final long ABSENT = -1;
+
+    private final Tables tables;
+    private final Rows timers;
+    private final Rows sessions;
+    private final Rows topics;
+    /** The sessions that this callback has closed, with their last messages. They can get more until it ends. */
+    private final Long2LongHashMap closing = new Long2LongHashMap(ABSENT);
+    private final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final ExpandableArrayBuffer calls = new ExpandableArrayBuffer();
+    private int callsLength;
+    private Services engine;
+
+    DeferredServices(final Tables tables)
+    {
+        this.tables = tables;
+        this.timers = tables.declare(Tables.TIMERS);
+        this.sessions = tables.declare(Tables.SESSIONS);
+        this.topics = tables.declare(Tables.TOPICS);
+    }
+
+    void start(final Services ofEngine)
+    {
+        engine = ofEngine;
+    }
+
+    void onTimerFired(final long timerId)
+    {
+        timers.remove(key(timerId), 0, Long.BYTES);
+    }
+
+    void onSessionOpened(final long sessionId)
+    {
+        putLast(sessions, sessionId, 0);
+    }
+
+    void onSessionClosed(final long sessionId)
+    {
+        sessions.remove(key(sessionId), 0, Long.BYTES);
+    }
+
+    @Override
+    public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        tables.access.checkWriter();
+        checkMessage(buffer, offset, length);
+        final boolean isClosing = closing.containsKey(sessionId);
+        final long last = isClosing ? closing.get(sessionId) : last(sessions, sessionId);
+        if (ABSENT == last)
+        {
+            return NO_SESSION;
+        }
+        if (isClosing)
+        {
+            tables.charge(length + Rows.size(Long.BYTES, Long.BYTES));
+            closing.put(sessionId, last + 1);
+        }
+        else
+        {
+            tables.charge(length);
+            putLast(sessions, sessionId, last + 1);
+        }
+        return defer(PUSH, sessionId, last + 1, buffer, offset, length);
+    }
+
+    @Override
+    public long publish(final long topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        tables.access.checkWriter();
+        checkMessage(buffer, offset, length);
+        final long last = last(topics, topic);
+        if (ABSENT == last && topics.tree.size() >= MAX_TOPICS)
+        {
+            return TOPIC_LIMIT;
+        }
+        final long number = Math.max(0, last) + 1;
+        tables.charge(length);
+        putLast(topics, topic, number);
+        return defer(PUBLISH, topic, number, buffer, offset, length);
+    }
+
+    private static void checkMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length < 0)
+        {
+            throw new IllegalArgumentException("the length of a message must not be negative: " + length);
+        }
+        buffer.boundsCheck(offset, length);
+    }
+
+    @Override
+    public long lastPublished(final long topic)
+    {
+        tables.access.checkWriter();
+        return Math.max(0, last(topics, topic));
+    }
+
+    @Override
+    public boolean schedule(final long timerId, final long deadlineNs)
+    {
+        tables.access.checkWriter();
+        final int limit = SPARE_TIMER_ID == timerId ? MAX_TIMERS : engine.timerLimit();
+        if (timers.tree.size() >= limit && Rows.NOT_FOUND == timers.valueLength(key(timerId), 0, Long.BYTES))
+        {
+            return false;
+        }
+        timers.put(key(timerId), 0, Long.BYTES, value, 0, 0);
+        defer(SCHEDULE, timerId, deadlineNs, value, 0, 0);
+        return true;
+    }
+
+    @Override
+    public int timerLimit()
+    {
+        tables.access.checkWriter();
+        return engine.timerLimit();
+    }
+
+    @Override
+    public boolean cancel(final long timerId)
+    {
+        tables.access.checkWriter();
+        final boolean isPending = timers.remove(key(timerId), 0, Long.BYTES);
+        if (isPending)
+        {
+            defer(CANCEL, timerId, 0, value, 0, 0);
+        }
+        return isPending;
+    }
+
+    @Override
+    public boolean close(final long sessionId)
+    {
+        tables.access.checkWriter();
+        final long last = last(sessions, sessionId);
+        if (ABSENT == last)
+        {
+            return false;
+        }
+        // The engine may drop a closed session at any later callback, without notice. So those cannot send to it.
+        onSessionClosed(sessionId);
+        closing.put(sessionId, last);
+        defer(CLOSE, sessionId, 0, value, 0, 0);
+        return true;
+    }
+
+    private DirectBuffer key(final long id)
+    {
+        key.putLong(0, id, BIG_ENDIAN);
+        return key;
+    }
+
+    private long last(final Rows rows, final long id)
+    {
+        return Rows.NOT_FOUND == rows.get(key(id), 0, Long.BYTES, value, 0) ? ABSENT : value.getLong(0, LITTLE_ENDIAN);
+    }
+
+    private void putLast(final Rows rows, final long id, final long number)
+    {
+        value.putLong(0, number, LITTLE_ENDIAN);
+        rows.put(key(id), 0, Long.BYTES, value, 0, Long.BYTES);
+    }
+
+    private long defer(
+        final int kind, final long id, final long number, final DirectBuffer buffer, final int offset, final int length)
+    {
+        calls.putInt(callsLength, kind);
+        calls.putInt(callsLength + LENGTH_OFFSET, length);
+        calls.putLong(callsLength + ID_OFFSET, id);
+        calls.putLong(callsLength + NUMBER_OFFSET, number);
+        calls.putBytes(callsLength + MESSAGE_OFFSET, buffer, offset, length);
+        callsLength += MESSAGE_OFFSET + length;
+        return number;
+    }
+
+    /** Makes the calls of the callback, in their order. */
+    void commit()
+    {
+        for (int at = 0; at < callsLength; at += MESSAGE_OFFSET + calls.getInt(at + LENGTH_OFFSET))
+        {
+            final int length = calls.getInt(at + LENGTH_OFFSET);
+            final long id = calls.getLong(at + ID_OFFSET);
+            final long number = calls.getLong(at + NUMBER_OFFSET);
+            final boolean isAsTold = switch (calls.getInt(at))
+            {
+                case SCHEDULE -> engine.schedule(id, number);
+                case CANCEL -> engine.cancel(id);
+                case PUSH -> number == engine.push(id, calls, at + MESSAGE_OFFSET, length);
+                case PUBLISH -> number == engine.publish(id, calls, at + MESSAGE_OFFSET, length);
+                default -> engine.close(id);
+            };
+            if (!isAsTold)
+            {
+                throw new IllegalStateException("the engine knows another state of the timer, session or topic " + id +
+                    " than the TableMachine: a state machine that wraps it must pass on every callback, and must not " +
+                    "use the services itself");
+            }
+        }
+        forget();
+    }
+
+    /** Drops the calls of the callback. */
+    void forget()
+    {
+        callsLength = 0;
+        if (!closing.isEmpty())
+        {
+            closing.clear();
+        }
+    }
+}

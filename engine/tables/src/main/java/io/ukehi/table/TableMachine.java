@@ -1,0 +1,474 @@
+package io.ukehi.table;
+
+import io.ukehi.internal.table.MemoryRule;
+import io.ukehi.internal.table.SnapshotWalk;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.statemachine.SessionEnd;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+
+/**
+ * A state machine whose state is in {@link BufferTable tables}. This class writes their snapshots while commands
+ * continue, loads them, keeps their digest, and holds them within the limit on which the members agree.
+ * <pre>
+ *   final class Names extends TableMachine
+ *   {
+ *       final BufferTable names = table(1);
+ *
+ *       protected void apply(CommandHeader header, DirectBuffer buffer, int offset, int length, Reply reply) ...
+ *       protected void onRefused(RefusedException refusal, CommandHeader header, ..., Reply reply) ...
+ *   }
+ * </pre>
+ * <b>Keep all state in tables.</b> Other fields are in no snapshot and are not undone. Use them only for buffers,
+ * flyweights and cursors.
+ * <p>
+ * <b>A command or an {@link Event event} takes effect as a whole or not at all.</b> If it ends with a
+ * {@link RefusedException}, or has made the state larger and left it above the limit, all its changes are undone: rows,
+ * timers, messages and closed sessions. Any other exception stops the node, because it may be one member's alone. In
+ * other respects the rules of {@link StateMachine} apply.
+ * <p>
+ * The methods of {@link StateMachine} that would bypass the tables are final. A subclass may override
+ * {@link #onStart()}, {@link #maxReplyLength()}, {@link #rulesVersion()}, {@link #onRulesVersion} and
+ * {@link #onRoleChange}, none of which can change a table.
+ */
+public abstract class TableMachine implements StateMachine
+{
+    /** The highest number of a table. The lowest one is 1. */
+    public static final int MAX_TABLE_NUMBER = 1000;
+
+    /**
+     * The bytes that one command or event may write: 16 MiB. Each {@link BufferTable#put} counts its key, its value and
+     * {@link BufferTable#ROW_OVERHEAD}. Each message counts its length and 80 bytes, and each timer that is set counts
+     * 72. Removals count nothing. The limit bounds the memory that the undo needs.
+     */
+    public static final int MAX_WRITE_LENGTH = 16 * 1024 * 1024;
+
+    /** What may change the state besides a command. */
+    public enum Event
+    {
+        /** See {@link TableMachine#applyTimer}. */
+        TIMER,
+
+        /** See {@link TableMachine#applySessionOpened}. */
+        SESSION_OPENED,
+
+        /** See {@link TableMachine#applySessionClosed}. */
+        SESSION_CLOSED,
+
+        /** See {@link TableMachine#applyNewTerm}. */
+        NEW_TERM
+    }
+
+    // Digest of empty tables. It must not be 0, which means "no digest".
+    private static final long EMPTY_DIGEST = 0x756B_6568_692D_7462L;
+
+    private final boolean hasOwnCapacity;
+    private final Tables tables;
+    private final DeferredServices services;
+    private long capacity;
+    /** The capacity is no limit before the members agree, because it may differ between them. */
+    private long limit = Long.MAX_VALUE;
+
+    /** Creates a machine that may use the direct memory of this process, or its share if there are several groups. */
+    protected TableMachine()
+    {
+        this(MemoryRule.capacity(MemoryRule.direct(), 0), false);
+    }
+
+    /**
+     * Creates a machine with a given capacity, such as one of several in a process. It may take twice as much direct
+     * memory.
+     *
+     * @param capacity the greatest {@link #stateSize()} for which this member has memory, 0 or more. The lowest
+     *                 capacity of all members becomes the limit. With {@link Long#MAX_VALUE} a node stops when it runs
+     *                 out of memory.
+     */
+    protected TableMachine(final long capacity)
+    {
+        this(capacity, true);
+    }
+
+    private TableMachine(final long capacity, final boolean hasOwnCapacity)
+    {
+        if (capacity < 0)
+        {
+            throw new IllegalArgumentException("capacity must not be negative: " + capacity);
+        }
+        this.capacity = capacity;
+        this.hasOwnCapacity = hasOwnCapacity;
+        this.tables = new Tables();
+        this.services = new DeferredServices(tables);
+    }
+
+    /**
+     * Declares a table. Call it in a field initialiser or in the constructor.
+     *
+     * @param number names the table in snapshots, so it must never change: 1 to {@link #MAX_TABLE_NUMBER}.
+     * @throws IllegalArgumentException if the number is out of range, or is declared already.
+     * @throws IllegalStateException    if the machine has started.
+     */
+    protected final BufferTable table(final int number)
+    {
+        if (number < 1 || number > MAX_TABLE_NUMBER)
+        {
+            throw new IllegalArgumentException("a table's number must be 1 to " + MAX_TABLE_NUMBER + ": " + number);
+        }
+        return new BufferTable(tables.declare(number));
+    }
+
+    /**
+     * Returns the services for timers, messages and sessions. The object is always the same, so a field may keep it.
+     * <p>
+     * Its methods return their results at once, but take effect when the callback has ended and was not refused. This
+     * has two consequences. A message that is too long stops the node at that moment, so the callback cannot catch the
+     * exception. And a session that is closed gets only the messages of the same callback.
+     */
+    protected final Services services()
+    {
+        return services;
+    }
+
+    /** Applies a committed command, with the parameters of {@link StateMachine#onCommand}. */
+    protected abstract void apply(CommandHeader header, DirectBuffer buffer, int offset, int length, Reply reply);
+
+    /**
+     * Writes the reply to a refused command. The tables are as they were before the command. This method may read them,
+     * but not change them. The other parameters are those of {@link #apply}, and the reply is empty again.
+     *
+     * @param refusal the exception that {@link #apply} threw, or one that names the limit.
+     */
+    protected abstract void onRefused(
+        RefusedException refusal, CommandHeader header, DirectBuffer buffer, int offset, int length, Reply reply);
+
+    /**
+     * Answers a query, as {@link StateMachine#onQuery} does. An attempt to change a table throws
+     * {@link IllegalStateException}, which fails only the query.
+     *
+     * @return false if this machine answers no queries, which is the default.
+     */
+    protected boolean query(
+        final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        return false;
+    }
+
+    /** Handles a timer that fires, as {@link StateMachine#onTimer} does. The default stops the node. */
+    protected void applyTimer(final CommandHeader header, final long timerId)
+    {
+        throw new UnsupportedOperationException("timer " + timerId + " fires: override applyTimer");
+    }
+
+    /** Handles the beginning of a client's session, as {@link StateMachine#onSessionOpened} does. */
+    protected void applySessionOpened(final long sessionId, final long clusterTimeNs)
+    {
+    }
+
+    /** Handles the end of a client's session, as {@link StateMachine#onSessionClosed(long, long, SessionEnd)} does. */
+    protected void applySessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+    }
+
+    /** Handles the first entry of a new leader, as {@link StateMachine#onNewTerm} does. */
+    protected void applyNewTerm(final CommandHeader header)
+    {
+    }
+
+    /**
+     * Called after the changes of an event were undone. The event itself has happened and does not come again: the
+     * timer has fired, or the session has begun or ended. This method may make other changes instead, such as setting
+     * the timer again, for which there is room, or closing the new session. If they are refused too, nothing follows.
+     * The default does nothing.
+     *
+     * @param id            the id of the timer or the session, or the term.
+     * @param clusterTimeNs the cluster time of the event, in nanoseconds since the epoch.
+     */
+    protected void onEventRefused(
+        final RefusedException refusal, final Event event, final long id, final long clusterTimeNs)
+    {
+    }
+
+    /** Does a little work between commands, as {@link StateMachine#doBackgroundWork} does. It may read tables. */
+    protected int onBackgroundWork(final long nowNs)
+    {
+        return NO_BACKGROUND_WORK;
+    }
+
+    /** Called once when the node stops, before the memory of the tables is freed. */
+    protected void onStopping()
+    {
+    }
+
+    /** Returns the bytes of direct memory that the tables have taken. The number may differ between members. */
+    public final long memoryBytes()
+    {
+        return tables.arena.capacity();
+    }
+
+    Tables tables()
+    {
+        return tables;
+    }
+
+    @Override
+    public final void onStart(final Services ofEngine)
+    {
+        tables.access.start();
+        tables.access.nextPeriod();
+        services.start(ofEngine);
+        onStart();
+        tables.access.handOver();
+    }
+
+    @Override
+    public final void onCommand(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        final long sizeBefore = tables.size();
+        RefusedException refusal = null;
+        tables.begin();
+        try
+        {
+            apply(header, buffer, offset, length, reply);
+        }
+        catch (final RefusedException ex)
+        {
+            refusal = ex;
+        }
+        finally
+        {
+            tables.access.changing(false);
+        }
+        refusal = end(refusal, sizeBefore);
+        if (null != refusal)
+        {
+            reply.length(0);
+            onRefused(refusal, header, buffer, offset, length, reply);
+        }
+    }
+
+    /**
+     * Commits or undoes the change of a callback.
+     *
+     * @param thrown     by the callback, or null.
+     * @param sizeBefore the state may always be as large as this, even above a lowered limit.
+     * @return why the change was undone, or null.
+     */
+    private RefusedException end(final RefusedException thrown, final long sizeBefore)
+    {
+        if (null == thrown && tables.size() <= Math.max(limit, sizeBefore))
+        {
+            tables.commit();
+            services.commit();
+            return null;
+        }
+        tables.rollBack();
+        services.forget();
+        return null == thrown ? RefusedException.STATE_LIMIT : thrown;
+    }
+
+    @Override
+    public final void onTimer(final CommandHeader header, final long timerId)
+    {
+        onEvent(Event.TIMER, timerId, header.clusterTimeNs(), header, null);
+    }
+
+    @Override
+    public final void onSessionOpened(final long sessionId, final long clusterTimeNs)
+    {
+        onEvent(Event.SESSION_OPENED, sessionId, clusterTimeNs, null, null);
+    }
+
+    /** Handles the end of a session as one that the client has closed. The engine calls the method with a reason. */
+    @Override
+    public final void onSessionClosed(final long sessionId, final long clusterTimeNs)
+    {
+        onSessionClosed(sessionId, clusterTimeNs, SessionEnd.CLOSED_BY_CLIENT);
+    }
+
+    @Override
+    public final void onSessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        onEvent(Event.SESSION_CLOSED, sessionId, clusterTimeNs, null, reason);
+    }
+
+    @Override
+    public final void onNewTerm(final CommandHeader header)
+    {
+        onEvent(Event.NEW_TERM, header.term(), header.clusterTimeNs(), header, null);
+    }
+
+    private void onEvent(
+        final Event event, final long id, final long timeNs, final CommandHeader header, final SessionEnd reason)
+    {
+        final long sizeBeforeEvent = tables.size();
+        record(event, id);
+        // A timer that has fired leaves room for the next one, and a session begins even in a full state.
+        final long sizeBefore = Math.max(sizeBeforeEvent, tables.size());
+        final RefusedException refusal = attempt(null, event, id, timeNs, header, reason, sizeBefore);
+        if (null != refusal)
+        {
+            attempt(refusal, event, id, timeNs, header, reason, sizeBefore);
+        }
+    }
+
+    /** Notes what the engine has done already, so that no refusal undoes it. */
+    private void record(final Event event, final long id)
+    {
+        tables.begin();
+        switch (event)
+        {
+            case TIMER -> services.onTimerFired(id);
+            case SESSION_OPENED -> services.onSessionOpened(id);
+            case SESSION_CLOSED -> services.onSessionClosed(id);
+            case NEW_TERM ->
+            {
+                // No result of the services depends on the term.
+            }
+        }
+        tables.commit();
+    }
+
+    /** Calls the callback of an event, or that of its refusal if there was one. Returns as {@link #end}. */
+    private RefusedException attempt(
+        final RefusedException earlier, final Event event, final long id, final long timeNs,
+        final CommandHeader header, final SessionEnd reason, final long sizeBefore)
+    {
+        RefusedException refusal = null;
+        tables.begin();
+        try
+        {
+            if (null != earlier)
+            {
+                onEventRefused(earlier, event, id, timeNs);
+            }
+            else
+            {
+                switch (event)
+                {
+                    case TIMER -> applyTimer(header, id);
+                    case SESSION_OPENED -> applySessionOpened(id, timeNs);
+                    case SESSION_CLOSED -> applySessionClosed(id, timeNs, reason);
+                    case NEW_TERM -> applyNewTerm(header);
+                }
+            }
+        }
+        catch (final RefusedException ex)
+        {
+            refusal = ex;
+        }
+        finally
+        {
+            tables.access.changing(false);
+        }
+        return end(refusal, sizeBefore);
+    }
+
+    @Override
+    public final boolean onQuery(
+        final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        tables.access.nextPeriod();
+        try
+        {
+            return query(index, buffer, offset, length, reply);
+        }
+        finally
+        {
+            tables.access.nextPeriod();
+        }
+    }
+
+    /** Frees some of the old rows that an abandoned snapshot has left, and calls {@link #onBackgroundWork}. */
+    @Override
+    public final int doBackgroundWork(final long nowNs)
+    {
+        tables.access.nextPeriod();
+        final boolean isDiscarding = tables.discard(SnapshotWalk.DISCARDS_PER_CYCLE);
+        final int work = onBackgroundWork(nowNs);
+        return isDiscarding ? Math.max(1, work) : work;
+    }
+
+    @Override
+    public final void onMemoryPlan(final int groups, final long nodeBytes)
+    {
+        if (!hasOwnCapacity)
+        {
+            capacity = MemoryRule.capacity(MemoryRule.direct() / groups, nodeBytes);
+        }
+    }
+
+    @Override
+    public final long stateCapacity()
+    {
+        return capacity;
+    }
+
+    /**
+     * Returns the size to which the limit applies. A row counts its key, its value and
+     * {@link BufferTable#ROW_OVERHEAD}. A pending timer counts 72 bytes, and an open session and a topic 80 each.
+     */
+    @Override
+    public final long stateSize()
+    {
+        return tables.size();
+    }
+
+    @Override
+    public final void onStateLimit(final long maxBytes)
+    {
+        limit = maxBytes;
+    }
+
+    /** Returns a hash of all rows, regardless of their history. It is never 0, and takes constant time. */
+    @Override
+    public final long stateDigest()
+    {
+        final long digest = EMPTY_DIGEST + tables.hashSum();
+        return 0 == digest ? EMPTY_DIGEST : digest;
+    }
+
+    @Override
+    public final SnapshotTask onTakeSnapshot()
+    {
+        tables.access.nextPeriod();
+        return new TableSnapshot(tables);
+    }
+
+    /** Returns true, except while the old rows that a snapshot still needs fill the memory. */
+    @Override
+    public final boolean isAppliedDuringSnapshot()
+    {
+        return MemoryRule.hasRoom(tables.arena.allocatedBytes(), capacity) || !tables.hasKept();
+    }
+
+    @Override
+    public final SnapshotLoader onLoadSnapshot()
+    {
+        tables.access.nextPeriod();
+        final SnapshotLoader loader = new TableSnapshot.Loader(tables);
+        tables.access.handOver();
+        return loader;
+    }
+
+    /** Calls {@link #onStopping()}, and frees the memory of the tables. */
+    @Override
+    public final void onStop()
+    {
+        try
+        {
+            if (tables.access.isRunning())
+            {
+                tables.access.nextPeriod();
+                onStopping();
+            }
+        }
+        finally
+        {
+            tables.close();
+        }
+    }
+}
