@@ -41,8 +41,11 @@ public class BatchApplyBenchmark
     private static final int KEYS = 100_000;
     private static final long CLIENT_ID = 7;
 
-    /** The state machine: {@code echo} answers with the command, {@code kv} overwrites one of 100,000 keys. */
-    @Param({"echo", "kv"})
+    /**
+     * The state machine: {@code echo} answers with the command, {@code kv} overwrites one of 100,000 keys, and
+     * {@code table} reads and writes two of 100,000 rows.
+     */
+    @Param({"echo", "kv", "table"})
     private String machine;
 
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[SoleReplica.BLOCK_LENGTH + 1024]);
@@ -57,9 +60,20 @@ public class BatchApplyBenchmark
     public void open()
     {
         sole = new SoleReplica(1);
-        sole.newReplica("kv".equals(machine) ? new KvStateMachine() : new Echo()).start();
+        sole.newReplica(switch (machine)
+        {
+            case "kv" -> new KvStateMachine();
+            case "table" -> new Transfers();
+            default -> new Echo();
+        }).start();
         sole.lead();
         sessionId = sole.open(CLIENT_ID);
+        // A new session may have only a few commands in flight, and one more for each that was applied.
+        while (sequence < BATCH)
+        {
+            propose(1);
+            sole.settle();
+        }
         while (sequence < KEYS)
         {
             propose();
@@ -77,9 +91,14 @@ public class BatchApplyBenchmark
     @Setup(Level.Invocation)
     public void propose()
     {
+        propose(BATCH);
+    }
+
+    private void propose(final int count)
+    {
         sole.makeRoom();
         sole.begin();
-        for (int i = 0; i < BATCH; i++)
+        for (int i = 0; i < count; i++)
         {
             sequence++;
             final int length = encode();
@@ -92,6 +111,10 @@ public class BatchApplyBenchmark
 
     private int encode()
     {
+        if ("table".equals(machine))
+        {
+            return Transfers.encode(payload, SoleReplica.BLOCK_LENGTH, sequence % KEYS, (sequence + KEYS / 2) % KEYS);
+        }
         // The step is coprime to the number of keys, so that consecutive commands do not hit neighbours in the tree.
         key.putLong(0, sequence * 7_919 % KEYS);
         return "kv".equals(machine) ?

@@ -8,8 +8,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 /**
  * Runs the cluster benchmark if the first argument is {@code cluster}, a short comparison with stored ratios if it is
- * {@code check}, else JMH with its own options. JMH's forks get the flag that Agrona needs, which a manifest gives to
- * the first JVM only.
+ * {@code check}, {@link TableSnapshotCycles} if it is {@code tables}, else JMH with its own options. JMH's forks get
+ * the flag that Agrona needs, which a manifest gives to the first JVM only.
  */
 public final class BenchmarkMain
 {
@@ -24,6 +24,11 @@ public final class BenchmarkMain
         if (args.length > 0 && "cluster".equals(args[0]))
         {
             ClusterBenchmark.main(Arrays.copyOfRange(args, 1, args.length));
+            return;
+        }
+        if (args.length > 0 && "tables".equals(args[0]))
+        {
+            TableSnapshotCycles.measure(Arrays.copyOfRange(args, 1, args.length));
             return;
         }
         if (args.length > 0 && "check".equals(args[0]))

@@ -38,7 +38,8 @@ public class KvSnapshotBenchmark
     static final int KEY_LENGTH = 16;
     static final int VALUE_LENGTH = 100;
 
-    private static final int BATCH = 1_000;
+    /** No more commands than a new session may have in flight. */
+    private static final int BATCH = 250;
     private static final long CLIENT_ID = 7;
 
     /** Keys in the store. */

@@ -108,7 +108,13 @@ final class SoleReplica implements ReplicaListener
     /** Begins a cycle. */
     void begin()
     {
-        nowNs += CYCLE_NS;
+        begin(CYCLE_NS);
+    }
+
+    /** Begins a cycle, a given time after the last one. */
+    void begin(final long elapsedNs)
+    {
+        nowNs += elapsedNs;
         replica.onCycle(nowNs, nowNs);
     }
 
