@@ -26,6 +26,7 @@
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>
             <item name="Embedding" href="embedding.html"/>
+            <item name="Tables" href="tables.html"/>
             <item name="Read models" href="read-models.html"/>
             <item name="Fencing" href="fencing.html"/>
             <item name="Partitioning" href="partitioning.html"/>
