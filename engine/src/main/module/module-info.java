@@ -31,6 +31,7 @@ module io.ukehi
     exports io.ukehi.raft;
     exports io.ukehi.records;
     exports io.ukehi.statemachine;
+    exports io.ukehi.table;
     exports io.ukehi.tap;
     exports io.ukehi.testkit;
 
