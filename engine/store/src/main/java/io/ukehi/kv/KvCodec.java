@@ -111,6 +111,9 @@ public final class KvCodec
     /** CAS: the value must have the version given. */
     public static final int EXPECT_VERSION = 2;
 
+    /** Only in a transaction: there must be no lock, but there may be another value. */
+    public static final int EXPECT_NO_LOCK = 3;
+
     /** Command flag: the scan begins after the key {@code from}. */
     public static final int SCAN_AFTER_FROM = 1;
 

@@ -60,7 +60,7 @@ public record KvCommand(String operation, byte[] key, byte[] value, List<KvComma
     {
         final KvTransactionDecoder transaction = new KvTransactionDecoder();
         final List<KvCommand> parts = new ArrayList<>();
-        if (KvStatus.OK == transaction.wrap(buffer, offset, length))
+        if (KvStatus.OK == transaction.wrap(buffer, offset, length, true))
         {
             transaction.toOperations(true);
             for (int i = 0; i < transaction.operationCount; i++)

@@ -47,6 +47,8 @@ public final class KvStateMachine implements StateMachine
 
     /** First state machine version with WATCH, TXN and keys that expire. */
     private static final int WATCH_RULES = 1;
+    /** First state machine version with the condition {@link KvCodec#EXPECT_NO_LOCK}. */
+    static final int NO_LOCK_RULES = 2;
 
     // Digest of an empty store. It must not be 0, which means "no digest".
     private static final long EMPTY_DIGEST = 0x756B_6568_692D_6B76L;
@@ -136,7 +138,7 @@ public final class KvStateMachine implements StateMachine
     @Override
     public int rulesVersion()
     {
-        return WATCH_RULES;
+        return NO_LOCK_RULES;
     }
 
     @Override
@@ -393,9 +395,13 @@ public final class KvStateMachine implements StateMachine
         return tree.locate(command.buffer, command.keyOffset, command.keyLength);
     }
 
-    /** Whether a record is what a command expects: one of three kinds, and a value or version in the command. */
+    /** Whether a record is what a command expects: a kind of condition, and a value or version in the command. */
     boolean isExpected(final long record, final int expectation, final int expectedOffset, final int expectedLength)
     {
+        if (KvCodec.EXPECT_NO_LOCK == expectation)
+        {
+            return Arena.NULL == record || !locks.isLock(record);
+        }
         if (KvCodec.EXPECT_ABSENT == expectation || Arena.NULL == record)
         {
             return KvCodec.EXPECT_ABSENT == expectation && Arena.NULL == record;

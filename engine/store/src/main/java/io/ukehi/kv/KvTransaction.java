@@ -79,6 +79,12 @@ public final class KvTransaction
         return ifAbsent(key.getBytes(UTF_8));
     }
 
+    /** Condition: there is no lock under the key. Members of 0.3.0 and before do not know it. */
+    public KvTransaction ifNoLock(final byte[] key)
+    {
+        return condition(KvCodec.EXPECT_NO_LOCK, key, NOTHING);
+    }
+
     private KvTransaction condition(final int kind, final byte[] key, final byte[] expected)
     {
         conditions.add(new Part(kind, key, expected, 0));

@@ -19,7 +19,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *            |exp |res | keyLength | expectedLength |  key  |  expected  |
  *            | u8 | u8 |    u16    |      i32       |       |            |
  *            +----+----+-----------+----------------+-------+------------+
- *            exp and expected: as in a CAS
+ *            exp and expected: as in a CAS, or EXPECT_NO_LOCK (expectedLength 0)
  *  operation  0    1    2           4             8                 16
  *            +----+----+-----------+-------------+-----------------+-------+---------+
  *            | op |res | keyLength | valueLength | time to live ns |  key  |  value  |
@@ -47,6 +47,7 @@ final class KvTransactionDecoder
     private int otherwiseAt;
     private int end;
     private int at;
+    private boolean isNoLockKnown;
 
     int conditionCount;
     int operationCount;
@@ -63,8 +64,9 @@ final class KvTransactionDecoder
     long ttlNs;
 
     /** Returns {@link KvStatus#OK}, {@link KvStatus#MALFORMED} or {@link KvStatus#TOO_LARGE}. */
-    int wrap(final DirectBuffer command, final int offset, final int length)
+    int wrap(final DirectBuffer command, final int offset, final int length, final boolean knowsNoLock)
     {
+        isNoLockKnown = knowsNoLock;
         if (length < HEAD_LENGTH || 0 != command.getByte(offset + KvCodec.FLAGS_OFFSET))
         {
             return KvStatus.MALFORMED;
@@ -101,7 +103,7 @@ final class KvTransactionDecoder
             }
             read(isConditions);
             if (0 == keyLength || valueLength < 0 || (long)keyLength + valueLength > end - at - headLength ||
-                !(isConditions ? KvCommandDecoder.isExpectation(kind, valueLength) : isOperation()))
+                !(isConditions ? isCondition() : isOperation()))
             {
                 return KvStatus.MALFORMED;
             }
@@ -119,6 +121,12 @@ final class KvTransactionDecoder
             at = valueOffset + valueLength;
         }
         return KvStatus.OK;
+    }
+
+    private boolean isCondition()
+    {
+        return KvCommandDecoder.isExpectation(kind, valueLength) ||
+            isNoLockKnown && KvCodec.EXPECT_NO_LOCK == kind && 0 == valueLength;
     }
 
     private void read(final boolean isCondition)

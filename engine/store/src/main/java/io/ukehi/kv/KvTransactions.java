@@ -31,7 +31,8 @@ final class KvTransactions
     void onTransaction(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
-        final int status = transaction.wrap(buffer, offset, length);
+        final int status =
+            transaction.wrap(buffer, offset, length, header.rulesVersion() >= KvStateMachine.NO_LOCK_RULES);
         if (KvStatus.OK != status)
         {
             store.answer(reply, status, KvCodec.NO_VERSION);

@@ -38,6 +38,22 @@ class KvTransactionTest
     }
 
     @Test
+    void shouldReplaceAValueButNoLockOnceAllMembersKnowThatCondition()
+    {
+        final byte[] lock = bytes("lock");
+        kv.put(bytes("a"), bytes("1"));
+        kv.apply(KvCodec.encodeAcquire(kv.command, 0, new UnsafeBuffer(lock), 0, lock.length, 1_000_000_000L));
+        assertEquals(KvStatus.MALFORMED, kv.commit(new KvTransaction().ifNoLock(bytes("a")).put("a", "2")));
+
+        kv.rulesVersion = KvStateMachine.NO_LOCK_RULES;
+        assertEquals(KvStatus.OK, kv.commit(new KvTransaction().ifNoLock(bytes("a")).put("a", "2")));
+        assertEquals(KvStatus.OK, kv.commit(new KvTransaction().ifNoLock(bytes("new")).put("new", "3")));
+        final long digest = kv.store.stateDigest();
+        assertEquals(KvStatus.CAS_MISMATCH, kv.commit(new KvTransaction().ifNoLock(lock).put("lock", "4")));
+        assertEquals(digest, kv.store.stateDigest());
+    }
+
+    @Test
     void shouldTellAReaderOfTheLogWhatATransactionDoes()
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

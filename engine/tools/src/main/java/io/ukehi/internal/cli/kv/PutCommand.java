@@ -48,7 +48,7 @@ public final class PutCommand extends ClusterCommand
         final byte[] valueBytes = StoreInput.value(value);
         return cluster.withStore(List.of(keyBytes), (client, store) ->
         {
-            final long version = null == ttlNs ?
+            final long version = requestKey.isSet() ? putOnce(store, keyBytes, valueBytes) : null == ttlNs ?
                 store.putUnlessLock(keyBytes, valueBytes) : putUnlessLock(store, keyBytes, valueBytes, ttlNs);
             if (KvCodec.NO_VERSION == version)
             {
@@ -59,6 +59,15 @@ public final class PutCommand extends ClusterCommand
             output.print("stored, version " + version, "version", version);
             return 0;
         });
+    }
+
+    /** A request key needs a single command. All members know its condition, because they know request keys. */
+    private long putOnce(final KvClient store, final byte[] keyBytes, final byte[] valueBytes)
+    {
+        final KvTransaction transaction = new KvTransaction().ifNoLock(keyBytes);
+        return requestKey.write(store, with -> with.commit(
+            null == ttlNs ? transaction.put(keyBytes, valueBytes) : transaction.put(keyBytes, valueBytes, ttlNs)))
+            .version();
     }
 
     static long putUnlessLock(final KvClient store, final byte[] key, final byte[] value, final long ttlNs)
