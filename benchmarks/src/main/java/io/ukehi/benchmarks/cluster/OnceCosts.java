@@ -106,11 +106,11 @@ final class OnceCosts implements Callable<Integer>
             NAME_TURN_MS);
     }
 
-    /** The retention is so short that the table also forgets keys. It has up to a few million of them. */
+    /** The table has the keys of one second, so it forgets as many keys as it gets. */
     private void compareKey() throws IOException
     {
         final UnaryOperator<NodeContext> keys =
-            context -> context.keysLimit(1L << 30).keysRetention(Duration.ofMillis(4 * KEY_TURN_MS));
+            context -> context.keysLimit(1L << 30).keysRetention(Duration.ofSeconds(1));
         compare("a key", new Load(connect(launch(MEMBERS, keys), null), null),
             new Load(connect(launch(MEMBERS, keys), null), Part.KEY), KEY_TURN_MS);
     }
@@ -256,10 +256,7 @@ final class OnceCosts implements Callable<Integer>
                     sentCount++;
                 }
                 isSending = sentCount - first < maxCount && System.nanoTime() - endNs < 0;
-                if (0 == client.poll(this))
-                {
-                    Thread.yield();
-                }
+                client.idleStrategy().idle(client.poll(this));
             }
             return sentCount - first;
         }

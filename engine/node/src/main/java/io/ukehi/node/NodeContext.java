@@ -623,7 +623,7 @@ public final class NodeContext
     static final Setting<Long> KEYS_LIMIT = ALL.size(KEYS_LIMIT_PROP_NAME, 0, 0, 64L << 30);
 
     /**
-     * The bytes of request keys for which this member has memory. A key takes about 60 bytes beside its own bytes and
+     * The bytes of request keys for which this member has memory. A key takes about 70 bytes beside its own bytes and
      * its reply. With 0, the limit is a sixteenth of the size of the group's heap, but the keys are not on the heap.
      * The members' limit begins as the lowest value. It rises when all have more, and falls when none has that much.
      */

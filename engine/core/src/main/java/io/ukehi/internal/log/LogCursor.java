@@ -133,6 +133,14 @@ public final class LogCursor implements EntryCursor
     }
 
     @Override
+    public boolean continueFrom(final EntryCursor other)
+    {
+        final LogCursor run = (LogCursor)other;
+        wrap(run.buffer, run.current, run.limit() - run.current, run.count);
+        return true;
+    }
+
+    @Override
     public boolean next()
     {
         if (position >= offset + length)

@@ -31,6 +31,17 @@ public interface EntryCursor
     }
 
     /**
+     * Fills this cursor with the entries of another cursor's run from the current one on, so that it can look ahead.
+     *
+     * @param other of the same log.
+     * @return false if this cursor cannot do that.
+     */
+    default boolean continueFrom(final EntryCursor other)
+    {
+        return false;
+    }
+
+    /**
      * Moves to the next entry, at first to the first one. At the end of the run the cursor stays, and this returns
      * false.
      */

@@ -99,7 +99,8 @@ public final class CommandApplier
             stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
         this.appliedLimits = new AppliedLimits(state, timers, sessions.memory(), keys);
-        this.sessionApplier = new SessionApplier(sessions, pushes, keys, cursor, state, listener);
+        this.sessionApplier = new SessionApplier(
+            sessions, pushes, keys, new KeyApplier(keys, cursor, log.newCursor(), state), cursor, state, listener);
     }
 
     /** Whether a stack frame calls the state machine with a command or a timer. */

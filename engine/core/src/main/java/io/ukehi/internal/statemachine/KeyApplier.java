@@ -19,10 +19,13 @@ final class KeyApplier
     private final Keys keys;
     private final EntryCursor cursor;
     private final AppliedState state;
+    private final KeyLookahead lookahead;
     private final SettleEntryDecoder settle = new SettleEntryDecoder();
 
-    KeyApplier(final Keys keys, final EntryCursor cursor, final AppliedState state)
+    /** @param ahead a second cursor of the log. */
+    KeyApplier(final Keys keys, final EntryCursor cursor, final EntryCursor ahead, final AppliedState state)
     {
+        this.lookahead = new KeyLookahead(ahead);
         this.keys = keys;
         this.cursor = cursor;
         this.state = state;
@@ -86,8 +89,11 @@ final class KeyApplier
     private long find(final SessionState session, final int keyOffset, final int keyEnd)
     {
         keys.forget(cursor.clusterTimeNs(), Keys.FORGOTTEN_BY_KEY);
-        return keys.table().find(
-            cursor.buffer(), cursor.payloadOffset() + keyOffset, keyEnd - keyOffset, session.ownerName());
+        final KeyTable table = keys.table();
+        final int offset = cursor.payloadOffset() + keyOffset;
+        final int length = keyEnd - keyOffset;
+        return table.find(
+            lookahead.hashOf(table, cursor, offset, length), cursor.buffer(), offset, length, session.ownerName());
     }
 
     private void add(final Verdict verdict, final long commandHash, final int replyLength)

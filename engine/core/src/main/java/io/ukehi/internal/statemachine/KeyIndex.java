@@ -6,7 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Finds the records of request keys by the hash of the key. It is no part of the replicated state.
  * <p>
- * The index has {@value #SHARDS} hash tables with linear probing. Each is rebuilt by itself when it is three quarters
+ * The index has {@value #SHARDS} hash tables with linear probing. Each is rebuilt by itself when it is two thirds
  * full, so growing never moves more than a thousandth of the keys at once. Keys are not removed: they are forgotten in
  * the order of their positions, so a slot with a position before the oldest key is dead, and the next rebuild drops it.
  * <pre>
@@ -20,8 +20,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class KeyIndex
 {
     static final long NONE = -1;
-    /** A rebuilt shard has two slots for each key. */
-    static final int BYTES_PER_KEY = 2 * Long.BYTES;
+    /** A rebuilt shard has so many slots for each key. */
+    private static final int SLOTS_PER_KEY = 3;
+    static final int BYTES_PER_KEY = SLOTS_PER_KEY * Long.BYTES;
 
     private static final int SHARD_BITS = 10;
     private static final int SHARDS = 1 << SHARD_BITS;
@@ -51,6 +52,13 @@ final class KeyIndex
     KeyIndex(final NativeBlocks memory)
     {
         this.memory = memory;
+    }
+
+    /** Reads the slot at which a search for a hash will begin, so that it is in the CPU's cache by then. */
+    long touch(final long hash)
+    {
+        final Shard shard = shards[shardOf(hash)];
+        return null == shard ? 0 : shard.slots.getLong(homeOf(hash & HASH_MASK, shard.capacity) * Long.BYTES);
     }
 
     /** Begins a search for the records that may have a hash. */
@@ -85,7 +93,7 @@ final class KeyIndex
             shard = new Shard();
             shards[shardOf(hash)] = shard;
         }
-        if (4L * shard.used >= 3L * shard.capacity || position - shard.base > MAX_DISTANCE)
+        if (3L * shard.used >= 2L * shard.capacity || position - shard.base > MAX_DISTANCE)
         {
             rebuild(shard, oldest);
         }
@@ -96,22 +104,23 @@ final class KeyIndex
     private void rebuild(final Shard shard, final long oldest)
     {
         final UnsafeBuffer old = shard.slots;
+        // The live slots move to the front, without a branch that the CPU would mispredict for every second slot.
+        final long lastDead = (oldest - shard.base) / Long.BYTES;
         int live = 0;
         for (int at = 0; at < old.capacity(); at += Long.BYTES)
         {
-            live += isLive(old.getLong(at), shard.base, oldest) ? 1 : 0;
+            final long slot = old.getLong(at);
+            old.putLong(live * Long.BYTES, slot);
+            live += (int)(lastDead - (slot >>> HASH_BITS) >>> Long.SIZE - 1);
         }
 
-        final int capacity = 2 * live + SPARE_SLOTS;
+        final int capacity = SLOTS_PER_KEY * live + SPARE_SLOTS;
         memory.allocate(rebuilt, capacity * Long.BYTES);
         rebuilt.setMemory(0, rebuilt.capacity(), (byte)0);
-        for (int at = 0; at < old.capacity(); at += Long.BYTES)
+        for (int i = 0; i < live; i++)
         {
-            final long slot = old.getLong(at);
-            if (isLive(slot, shard.base, oldest))
-            {
-                put(rebuilt, capacity, slot & HASH_MASK, positionOf(slot, shard.base) - oldest);
-            }
+            final long slot = old.getLong(i * Long.BYTES);
+            put(rebuilt, capacity, slot & HASH_MASK, positionOf(slot, shard.base) - oldest);
         }
 
         memory.free(old);
@@ -144,11 +153,6 @@ final class KeyIndex
             }
         }
         searched = null;
-    }
-
-    private static boolean isLive(final long slot, final long base, final long oldest)
-    {
-        return 0 != slot && positionOf(slot, base) >= oldest;
     }
 
     private static long positionOf(final long slot, final long base)

@@ -40,10 +40,12 @@ final class KeyTable
     private final SipHash hasher;
     /** The key and the owner of a record. */
     private final UnsafeBuffer names = new UnsafeBuffer(new byte[MAX_NAMES_LENGTH]);
-    /** Those of the last {@link #find}. */
-    private final UnsafeBuffer sought = new UnsafeBuffer(new byte[MAX_NAMES_LENGTH]);
+    private final UnsafeBuffer ownerView = new UnsafeBuffer(0, 0);
+    // The arguments of the last search.
+    private DirectBuffer soughtBuffer;
+    private int soughtOffset;
     private int soughtKeyLength;
-    private int soughtOwnerLength;
+    private byte[] soughtOwner;
     private long soughtHash;
 
     private long oldest;
@@ -81,6 +83,18 @@ final class KeyTable
         return oldest;
     }
 
+    /** The hash of a key, for {@link #find}. */
+    long hashOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return hasher.hash(buffer, offset, length);
+    }
+
+    /** As {@link KeyIndex#touch}. */
+    long touch(final long hash)
+    {
+        return index.touch(hash);
+    }
+
     /**
      * Looks for a key. A client without a certificate shares its keys with all others, so keys stay valid while a
      * cluster switches security on or off.
@@ -88,13 +102,13 @@ final class KeyTable
      * @param owner empty for a client without a certificate.
      * @return the position of the oldest record that matches, or {@link #NONE}.
      */
-    long find(final DirectBuffer buffer, final int offset, final int length, final byte[] owner)
+    long find(final long hash, final DirectBuffer buffer, final int offset, final int length, final byte[] owner)
     {
-        sought.putBytes(0, buffer, offset, length);
-        sought.putBytes(length, owner);
+        soughtBuffer = buffer;
+        soughtOffset = offset;
         soughtKeyLength = length;
-        soughtOwnerLength = owner.length;
-        soughtHash = hasher.hash(sought, 0, length);
+        soughtOwner = owner;
+        soughtHash = hash;
 
         long found = NONE;
         index.search(soughtHash);
@@ -109,17 +123,25 @@ final class KeyTable
     private boolean isSought(final long record)
     {
         final long shape = shape(record);
-        final int ownerLength = 0 == soughtOwnerLength ? 0 : ownerLength(shape);
-        if (keyLength(shape) != soughtKeyLength || 0 != ownerLength && ownerLength != soughtOwnerLength)
+        final int keyLength = keyLength(shape);
+        if (keyLength != soughtKeyLength)
         {
             return false;
         }
-        final int length = soughtKeyLength + ownerLength;
+        final int length = keyLength + ownerLength(shape);
         bytes.getBytes(record + HEADER_LENGTH, names, 0, length);
-        return Arrays.equals(names.byteArray(), 0, length, sought.byteArray(), 0, length);
+        for (int i = 0; i < keyLength; i++)
+        {
+            if (names.getByte(i) != soughtBuffer.getByte(soughtOffset + i))
+            {
+                return false;
+            }
+        }
+        return 0 == soughtOwner.length || length == keyLength ||
+            Arrays.equals(names.byteArray(), keyLength, length, soughtOwner, 0, soughtOwner.length);
     }
 
-    /** Adds the key for which the last {@link #find} has found nothing. */
+    /** Adds the key for which the last {@link #find} has found nothing. Its bytes must still be there. */
     void add(
         final long entryIndex,
         final long token,
@@ -130,7 +152,7 @@ final class KeyTable
         final int replyLength)
     {
         final long shape =
-            replyLength | (long)soughtKeyLength << 32 | (long)soughtOwnerLength << 40 | (long)verdict.ordinal() << 48;
+            replyLength | (long)soughtKeyLength << 32 | (long)soughtOwner.length << 40 | (long)verdict.ordinal() << 48;
         final int length = lengthOf(shape);
         final long record = bytes.extend(length);
         bytes.putLong(record + length - Long.BYTES, 0);
@@ -139,15 +161,20 @@ final class KeyTable
         bytes.putLong(record + TIME_OFFSET, timeNs);
         bytes.putLong(record + COMMAND_HASH_OFFSET, commandHash);
         bytes.putLong(record + SHAPE_OFFSET, shape);
-        bytes.putBytes(record + HEADER_LENGTH, sought, 0, soughtKeyLength + soughtOwnerLength);
+        bytes.putBytes(record + HEADER_LENGTH, soughtBuffer, soughtOffset, soughtKeyLength);
+        if (soughtOwner.length > 0)
+        {
+            ownerView.wrap(soughtOwner);
+            bytes.putBytes(record + HEADER_LENGTH + soughtKeyLength, ownerView, 0, soughtOwner.length);
+        }
         bytes.putBytes(record + replyOffset(shape), reply, 0, replyLength);
-        onAdded(soughtHash, shape);
+        onAdded(soughtHash, shape, digestOf(entryIndex, commandHash, shape));
     }
 
-    private void onAdded(final long hash, final long shape)
+    private void onAdded(final long hash, final long shape, final long recordDigest)
     {
         index.add(hash, end, oldest);
-        digest += digestOf(end, shape);
+        digest += recordDigest;
         count++;
         end += lengthOf(shape);
     }
@@ -156,7 +183,7 @@ final class KeyTable
     void dropOldest()
     {
         final long shape = shape(oldest);
-        digest -= digestOf(oldest, shape);
+        digest -= digestOf(index(oldest), commandHash(oldest), shape);
         count--;
         oldest += lengthOf(shape);
         bytes.releaseBefore(oldest);
@@ -187,7 +214,7 @@ final class KeyTable
                 return;
             }
             bytes.getBytes(end + HEADER_LENGTH, names, 0, keyLength(shape));
-            onAdded(hasher.hash(names, 0, keyLength(shape)), shape);
+            onAdded(hasher.hash(names, 0, keyLength(shape)), shape, digestOf(index(end), commandHash(end), shape));
         }
     }
 
@@ -238,9 +265,9 @@ final class KeyTable
         bytes.getBytes(record + replyOffset(shape), target, offset, (int)shape);
     }
 
-    private long digestOf(final long record, final long shape)
+    private static long digestOf(final long entryIndex, final long commandHash, final long shape)
     {
-        return SessionState.mix(SessionState.mix(index(record), commandHash(record)), shape);
+        return SessionState.mix(SessionState.mix(entryIndex, commandHash), shape);
     }
 
     /** The three lengths and the verdict. */

@@ -52,7 +52,7 @@ public final class Keys
     /** Most native memory that the table takes under a limit, in bytes. A snapshot holds keys that are forgotten. */
     public static long memoryLength(final long limit, final int maxReplyLength)
     {
-        return 2 * (limit + maxReplyLength) + limit / 4;
+        return 2 * (limit + maxReplyLength) + limit / 3;
     }
 
     /** Sets this member's secret for the index, before the first key. */

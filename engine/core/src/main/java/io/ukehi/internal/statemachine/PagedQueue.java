@@ -12,17 +12,16 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * A queue of bytes in pages of native memory. Each byte has a position, which is never used again. A range may cross
  * pages, so no memory is lost however long the records are.
  * <p>
- * A snapshot may <b>hold</b> the pages that the queue has at one moment. It reads them later, and frees those that the
- * queue has released meanwhile. Duty-cycle thread.
+ * A snapshot may <b>hold</b> the pages that the queue has at one moment. It reads them later, and hands back those that
+ * the queue has released meanwhile. Duty-cycle thread.
  */
 final class PagedQueue
 {
     private static final int PAGE_BITS = 16;
     private static final int PAGE_LENGTH = 1 << PAGE_BITS;
-    /** A queue that is as long as before needs no new pages. */
-    private static final int MAX_SPARES = 16;
 
     private final NativeBlocks memory;
+    /** The first access to new memory is slow, so a queue keeps its pages for the next burst. */
     private final ArrayDeque<UnsafeBuffer> spares = new ArrayDeque<>();
     /** A ring, by the number of the page. */
     private UnsafeBuffer[] pages = new UnsafeBuffer[2];
@@ -84,21 +83,9 @@ final class PagedQueue
             final int slot = (int)firstPage & pages.length - 1;
             if (firstPage < firstHeldPage || firstPage >= endHeldPage)
             {
-                recycle(pages[slot]);
+                spares.push(pages[slot]);
             }
             pages[slot] = null;
-        }
-    }
-
-    private void recycle(final UnsafeBuffer page)
-    {
-        if (spares.size() < MAX_SPARES)
-        {
-            spares.push(page);
-        }
-        else
-        {
-            memory.free(page);
         }
     }
 
@@ -124,7 +111,7 @@ final class PagedQueue
         {
             if (firstHeldPage < firstPage)
             {
-                recycle(held[(int)firstHeldPage & held.length - 1]);
+                spares.push(held[(int)firstHeldPage & held.length - 1]);
             }
         }
     }

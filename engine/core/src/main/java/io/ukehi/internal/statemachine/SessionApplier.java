@@ -53,6 +53,7 @@ final class SessionApplier
         final Sessions sessions,
         final Pushes pushes,
         final Keys keys,
+        final KeyApplier keyApplier,
         final EntryCursor cursor,
         final AppliedState state,
         final AppliedListener listener)
@@ -60,7 +61,7 @@ final class SessionApplier
         this.sessions = sessions;
         this.pushes = pushes;
         this.keys = keys;
-        this.keyApplier = new KeyApplier(keys, cursor, state);
+        this.keyApplier = keyApplier;
         this.cursor = cursor;
         this.state = state;
         this.listener = listener;

@@ -39,7 +39,8 @@ class KeyTableTest
     private static long find(final Keys in, final String key, final byte[] owner)
     {
         final byte[] bytes = key.getBytes(UTF_8);
-        return in.table().find(new UnsafeBuffer(bytes), 0, bytes.length, owner);
+        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+        return in.table().find(in.table().hashOf(buffer, 0, bytes.length), buffer, 0, bytes.length, owner);
     }
 
     private void add(final String key, final byte[] owner, final byte[] reply)
@@ -126,7 +127,7 @@ class KeyTableTest
     }
 
     @Test
-    void shouldFreeKeysThatCameAndWentWhileASnapshotWaited()
+    void shouldReuseThePagesOfKeysThatCameAndWentWhileASnapshotWaited()
     {
         final byte[] reply = new byte[1000];
         IntStream.range(0, 4000).forEach(i -> add("old " + i, NO_OWNER, reply));
@@ -139,7 +140,6 @@ class KeyTableTest
         }
         assertTrue(keys.memoryBytes() <= Keys.memoryLength(limit, reply.length), keys.memoryBytes() + " bytes");
         waiting.close();
-        assertTrue(keys.memoryBytes() < 3 * limit / 2, keys.memoryBytes() + " bytes");
     }
 
     @Test

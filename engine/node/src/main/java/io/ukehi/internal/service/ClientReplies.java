@@ -69,7 +69,7 @@ public abstract class ClientReplies implements ReplicaListener
             if (null != header.session() && null != header.session().sender())
             {
                 // Only the kept reply has the sender's number.
-                sendKept(header.session(), header.correlationId());
+                frontend.get().reply(header.clientId(), header.correlationId(), kept.ofApplied(header));
                 return;
             }
             frontend.get().reply(
@@ -151,13 +151,8 @@ public abstract class ClientReplies implements ReplicaListener
     {
         if (Role.LEADER == role)
         {
-            sendKept(session, sequence);
+            frontend.get().reply(session.clientId(), sequence, kept.of(session, sequence));
         }
-    }
-
-    private void sendKept(final SessionState session, final long sequence)
-    {
-        frontend.get().reply(session.clientId(), sequence, kept.of(session, sequence));
     }
 
     @Override

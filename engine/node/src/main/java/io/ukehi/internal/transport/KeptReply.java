@@ -1,6 +1,7 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ReplyCode;
+import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import org.agrona.DirectBuffer;
 
@@ -32,6 +33,19 @@ public final class KeptReply
         buffer = session.replyBuffer();
         offset = session.replyOffset(sequence);
         length = session.replyLength(sequence);
+        return this;
+    }
+
+    /** Points to the reply of the command that was just applied, with fewer reads than {@link #of}. Returns this. */
+    public KeptReply ofApplied(final EntryHeader header)
+    {
+        final SessionState session = header.session();
+        code = ReplyCode.COMMITTED;
+        index = header.index();
+        token = header.fencingToken();
+        buffer = session.replyBuffer();
+        offset = session.replyOffset(header.correlationId());
+        length = session.replyLength(header.correlationId());
         return this;
     }
 
