@@ -3,6 +3,7 @@
 old=$(cd "${OLD:?names the built tree of 0.3.0}" && pwd) || exit 2
 . "$(dirname "$0")/common.bash"
 members=$(members 1 2 3)
+export UKEHI_HTTP_TOKEN=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' \n')
 export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
 
 # Good if a command ends with a code and prints a text: says CODE TEXT ARGUMENT...
