@@ -1,11 +1,5 @@
 package io.ukehi.bridge;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.BufferClaim;
@@ -26,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -43,6 +38,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** The bridge in the test kit and the simulator, with a {@code UkehiClient}'s session. */
 @Timeout(120)
 class ServiceBridgeTest
@@ -50,7 +51,7 @@ class ServiceBridgeTest
     private static BridgeDriver driver;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private final Map<ServiceBridge, ScriptedService> services = new ConcurrentHashMap<>();
+    private final Map<ServiceBridge, AtomicReference<ScriptedService>> services = new ConcurrentHashMap<>();
     private final AtomicInteger terminationCount = new AtomicInteger();
     private StateMachineTester<ServiceBridge> tester;
 
@@ -77,8 +78,9 @@ class ServiceBridgeTest
     {
         tester = new StateMachineTester<>(() ->
         {
-            final ScriptedService service = new ScriptedService();
-            final ServiceBridge bridge = settings.apply(new ServiceBridge(1, () -> service, context()));
+            final AtomicReference<ScriptedService> service = new AtomicReference<>();
+            final ServiceBridge bridge = settings.apply(
+                new ServiceBridge(1, () -> service.updateAndGet(old -> new ScriptedService()), context()));
             services.put(bridge, service);
             return bridge;
         });
@@ -92,7 +94,7 @@ class ServiceBridgeTest
 
     private ScriptedService service()
     {
-        return services.get(tester.machine());
+        return services.get(tester.machine()).get();
     }
 
     private void send(final String... messages)

@@ -204,9 +204,8 @@ class StateMachineTesterTest
             }
         });
         tester.apply(new byte[5]);
-        tester.restart();
-        final AssertionError error = assertThrows(AssertionError.class, () -> tester.apply(new byte[1]));
-        assertTrue(error.getMessage().contains("[31] and [36]"), error::getMessage);
+        final AssertionError error = assertThrows(AssertionError.class, tester::restart);
+        assertTrue(error.getMessage().contains("the snapshot leaves something out"), error::getMessage);
     }
 
     @Test
@@ -237,7 +236,7 @@ class StateMachineTesterTest
         });
         tester.apply(new byte[0]);
         assertFalse(tester.restart());
-        assertEquals(4, applied.size());
+        assertEquals(6, applied.size(), "three instances apply the command before and after the restart");
         final Throwable cause = assertThrows(StateMachineException.class, () -> tester.apply(new byte[8])).getCause();
         assertTrue(cause.getMessage().contains("call Reply.buffer"), cause::getMessage);
     }

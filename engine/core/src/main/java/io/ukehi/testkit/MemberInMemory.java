@@ -114,6 +114,12 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         runUntil(() -> Role.LEADER == replica.raft().role());
     }
 
+    void restart()
+    {
+        replica.stop();
+        start();
+    }
+
     /** Sends an entry of the {@link CommandLayout} with the bytes after its block. Returns how it has ended. */
     Result apply(final int type, final byte[] head, final byte[] command)
     {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,9 +40,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  * The tester runs <b>two</b> instances of the state machine, each on the engine's own replica, and gives both the same
  * input. After each step it compares their replies, {@link StateMachine#stateDigest() digests} and messages, and throws
- * {@link AssertionError} if they differ. So it finds a state machine that depends on a clock or on randomness, and a
- * snapshot that leaves something out. If the state machine throws, the tester's method throws a
- * {@link StateMachineException}.
+ * {@link AssertionError} if they differ. So it finds a state machine that depends on a clock or on randomness, a query
+ * that changes the state, and the usual mistakes in snapshots: see {@link #restart()}. If the state machine throws, the
+ * tester's method throws a {@link StateMachineException}.
  * <p>
  * A command may be up to 1023 KiB long. The log of all commands stays in memory. A tester is not thread-safe.
  *
@@ -53,14 +54,21 @@ public final class StateMachineTester<M extends StateMachine>
 
     /** The first one restarts from snapshots, the second one replays the whole log. */
     private final List<MemberInMemory<M>> members;
+    private final SnapshotDrill<M> drill;
 
     /** @param factory a supplier that returns a new state machine with an empty state at each call. */
     public StateMachineTester(final Supplier<M> factory)
     {
         Settings.checkJvm();
         final long epochNs = ChronoUnit.NANOS.between(Instant.EPOCH, START);
-        members = List.of(new MemberInMemory<>(factory, epochNs), new MemberInMemory<>(factory, epochNs));
-        members.forEach(MemberInMemory::start);
+        final Supplier<MemberInMemory<M>> starter = () ->
+        {
+            final MemberInMemory<M> member = new MemberInMemory<>(factory, epochNs);
+            member.start();
+            return member;
+        };
+        members = List.of(starter.get(), starter.get());
+        drill = new SnapshotDrill<>(starter);
         if (machine() == members.getLast().machine)
         {
             throw new IllegalArgumentException("the factory must make a new state machine at each call");
@@ -142,6 +150,7 @@ public final class StateMachineTester<M extends StateMachine>
             throw new IllegalArgumentException("a sender's name has " + Sender.NAME_RULE + ": \"" + name + "\"");
         }
         members.getLast().takeName(name);
+        drill.remember(member -> member.takeName(name));
         final List<NumberedReply> replies = members.getFirst().takeName(name).stream()
             .filter(kept -> Verdict.APPLIED == kept.verdict() && kept.number() > 0)
             .map(kept -> new NumberedReply(kept.number(), kept.index(), kept.token(), kept.reply())).toList();
@@ -188,6 +197,8 @@ public final class StateMachineTester<M extends StateMachine>
             results.add(member.apply(type, head, command));
             return List.of(results.getLast().reply());
         });
+        final byte[] copy = command.clone();
+        drill.remember(member -> member.apply(type, head, copy));
         return results.getFirst();
     }
 
@@ -198,7 +209,14 @@ public final class StateMachineTester<M extends StateMachine>
      */
     public byte[] query(final byte[] query)
     {
-        return compared("answers to a query", member -> List.of(member.query(query))).getFirst();
+        final long digest = machine().stateDigest();
+        final byte[] answer = compared("answers to a query", member -> List.of(member.query(query))).getFirst();
+        if (digest != machine().stateDigest())
+        {
+            throw new AssertionError("a query has changed the state machine's digest. In a cluster only one member " +
+                "gets a query, so onQuery must not change the state: send a command instead");
+        }
+        return answer;
     }
 
     /** Returns the cluster time. It starts on 1 January 2030, and stands still unless {@link #advance} moves it. */
@@ -215,15 +233,20 @@ public final class StateMachineTester<M extends StateMachine>
             throw new IllegalArgumentException("time never goes back: " + time);
         }
         final long untilNs = Math.addExact(members.getFirst().nowNs, time.toNanos());
-        members.forEach(member -> member.advanceTo(untilNs));
-        compareStates("after timers");
+        onAll(member -> member.advanceTo(untilNs), "after timers");
     }
 
     /** Ends the client's session, as when the client closes or is lost. The next command opens another one. */
     public void closeSession()
     {
-        members.forEach(MemberInMemory::closeSession);
-        compareStates("after the end of a session");
+        onAll(MemberInMemory::closeSession, "after the end of a session");
+    }
+
+    private void onAll(final Consumer<MemberInMemory<M>> step, final String when)
+    {
+        members.forEach(step);
+        drill.remember(step);
+        compareStates(when);
     }
 
     /** Returns the messages that the state machine has pushed to the client's current session, oldest first. */
@@ -246,18 +269,20 @@ public final class StateMachineTester<M extends StateMachine>
     /**
      * Takes a snapshot, and replaces both state machines. One loads the snapshot, and the other applies all commands
      * again. Timers, the session and messages survive the restart, and a new term begins, as in a cluster.
+     * <p>
+     * Before that, the tester repeats the steps since the last restart on further instances, to test their snapshots.
+     * Its writer refuses each record once, commands arrive while a task is open if the state machine allows that, and
+     * one instance loads each snapshot over its older state. Two snapshots of the same state must have the same bytes.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */
     public boolean restart()
     {
-        final boolean hasSnapshot = members.getFirst().takeSnapshot();
         final long digest = machine().stateDigest();
-        for (final MemberInMemory<M> member : members)
-        {
-            member.replica.stop();
-            member.start();
-        }
+        withSnapshots(this::compareSnapshots);
+        withSnapshots(drill::run);
+        final boolean hasSnapshot = members.getFirst().takeSnapshot();
+        members.forEach(MemberInMemory::restart);
         if (digest != members.getFirst().recoveredDigest)
         {
             throw new AssertionError("the digest was " + digest + " before the restart, and is " +
@@ -265,7 +290,45 @@ public final class StateMachineTester<M extends StateMachine>
                 (hasSnapshot ? "the snapshot leaves something out" : "the state depends on more than the commands"));
         }
         compareStates("after a restart");
+        withSnapshots(this::compareSnapshots);
         return hasSnapshot;
+    }
+
+    /** These checks call the state machine past its replica, which would otherwise name what it throws. */
+    private void withSnapshots(final Runnable check)
+    {
+        try
+        {
+            check.run();
+        }
+        catch (final StateMachineException ex)
+        {
+            throw ex;
+        }
+        catch (final RuntimeException ex)
+        {
+            throw new StateMachineException(
+                "its snapshot task or loader", members.getFirst().replica.appliedIndex(), 0, ex);
+        }
+    }
+
+    private void compareSnapshots()
+    {
+        final SnapshotRecords first = SnapshotRecords.of(machine());
+        // A state machine that reads the wall clock in milliseconds must see another time from here on.
+        final long nowMs = System.currentTimeMillis();
+        while (nowMs == System.currentTimeMillis())
+        {
+            Thread.onSpinWait();
+        }
+        final String difference =
+            null == first ? null : first.differenceTo(SnapshotRecords.of(members.getLast().machine));
+        if (null != difference)
+        {
+            throw new AssertionError("two state machines got the same commands, but their snapshots differ (" +
+                difference + "), and members stop when theirs do. Look for a clock, randomness, the order of a hash " +
+                "map, or a query that changes the state");
+        }
     }
 
     private static List<byte[]> read(final PushReader reader)
