@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.kv.KvCommand;
+import java.util.Arrays;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -30,6 +31,21 @@ final class Call
     /** The user was told that it is applied up to this index, or never. */
     long finalIndex = Long.MAX_VALUE;
 
+    /** Null unless it has a request key. */
+    RequestKeys.Request request;
+    /** What was committed when a call with a key began. */
+    long beganIndex;
+    /** Null unless a named sender has given it a number. */
+    SenderNames.Holder holder;
+    long number;
+    /** Whether that number is not above an earlier one. */
+    boolean isStale;
+    /** Whether a program has got its reply, or has stopped waiting for it. */
+    boolean isHandled;
+    /** Of the entry that has applied a command with a key or a number. */
+    long token;
+    long clusterTimeNs;
+
     Call(final int op, final byte[] command)
     {
         this.op = op;
@@ -41,5 +57,23 @@ final class Call
     {
         return (0 == sessionId || ofSessionId == sessionId) && (null != command ||
             LIBRARY_COMMANDS.contains(KvCommand.read(new UnsafeBuffer(sent), 0, sent.length).operation()));
+    }
+
+    /** Whether it has a key or a number. Then the {@link OnceMachine} always knows whether it was applied. */
+    boolean isOnce()
+    {
+        return null != request || null != holder;
+    }
+
+    /** Whether a command with a key or a number was applied with this result. */
+    boolean hasResult(final long toldIndex, final long toldToken, final byte[] toldReply)
+    {
+        return 0 != index && index == toldIndex && token == toldToken && Arrays.equals(reply, toldReply);
+    }
+
+    @Override
+    public String toString()
+    {
+        return null != request ? request.key.toString() : null != holder ? "number " + number : "op " + op;
     }
 }

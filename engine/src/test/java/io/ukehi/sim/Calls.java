@@ -4,11 +4,11 @@ import io.ukehi.codecs.client.CommandRecordDecoder;
 import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.statemachine.CommandHeader;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -16,7 +16,7 @@ import org.agrona.collections.Long2LongHashMap;
 final class Calls
 {
     /** The calls of each session, by their numbers. */
-    private final Map<Long, List<Call>> sessions = new HashMap<>();
+    private final Map<Long, NavigableMap<Long, Call>> sessions = new HashMap<>();
 
     /** By session: its client has said that it has all replies below this number. */
     private final Long2LongHashMap firstUnanswered = new Long2LongHashMap(0);
@@ -34,16 +34,19 @@ final class Calls
         final long sessionId = record.sessionId();
         final long sequence = record.sequence();
         firstUnanswered.put(sessionId, Math.max(firstUnanswered.get(sessionId), record.firstUnanswered()));
-        final List<Call> calls = sessions.computeIfAbsent(sessionId, id -> new ArrayList<>());
-        if (sequence == calls.size() + 1)
+        final boolean isNamed = null != user.namedCalls;
+        final NavigableMap<Long, Call> calls =
+            sessions.computeIfAbsent(sessionId, id -> isNamed ? user.namedCalls : new TreeMap<>());
+        // A named sender continues the sequence of the holder before it.
+        if (calls.isEmpty() ? isNamed || 1 == sequence : sequence == calls.lastKey() + 1)
         {
             final Call call = user.takeUnsent(sessionId, command);
             user.check(null != call, "a client sends only commands that it has accepted");
             call.isSent = true;
-            calls.add(call);
+            calls.put(sequence, call);
         }
-        user.check(sequence <= calls.size(), "a client sends its commands in order");
-        final byte[] given = calls.get((int)sequence - 1).command;
+        user.check(calls.containsKey(sequence), "a client sends its commands in order");
+        final byte[] given = calls.get(sequence).command;
         user.check(null == given || Arrays.equals(given, command), "a client sends a command as its caller gave it");
     }
 
@@ -56,7 +59,7 @@ final class Calls
     /** The call whose command is being applied. */
     Call of(final CommandHeader header)
     {
-        return sessions.get(header.sessionId()).get((int)header.correlationId() - 1);
+        return sessions.get(header.sessionId()).get(header.correlationId());
     }
 
     /** A node has applied a command of a session. */
@@ -75,23 +78,23 @@ final class Calls
         {
             call.index = index;
             call.reply = reply;
-            checkOrder(node, sessions.get(header.sessionId()), (int)header.correlationId() - 1);
+            checkOrder(node, sessions.get(header.sessionId()), header.correlationId());
         }
         return call;
     }
 
     /** What a node applies as it starts again is not seen, so a command may be seen first by a node that is behind. */
-    private static void checkOrder(final SimNode node, final List<Call> calls, final int position)
+    private static void checkOrder(final SimNode node, final NavigableMap<Long, Call> calls, final long sequence)
     {
-        final long index = calls.get(position).index;
+        final long index = calls.get(sequence).index;
         for (final int step : new int[]{-1, 1})
         {
-            int other = position + step;
-            while (other >= 0 && other < calls.size() && 0 == calls.get(other).index)
+            long other = sequence + step;
+            while (calls.containsKey(other) && 0 == calls.get(other).index)
             {
                 other += step;
             }
-            Violation.check(other < 0 || other == calls.size() || (calls.get(other).index - index) * step > 0,
+            Violation.check(!calls.containsKey(other) || (calls.get(other).index - index) * step > 0,
                 "a session's commands are applied in order", node.id(), index);
         }
     }

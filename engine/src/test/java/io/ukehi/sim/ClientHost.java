@@ -18,6 +18,7 @@ final class ClientHost
 {
     final ClientWire wire;
     final SimClock clock;
+    String processName = "a simulated process";
     private final World world;
     private final User user;
     private final SimRandom random;
@@ -117,6 +118,12 @@ final class ClientHost
         }
     }
 
+    /** The process of the client dies. What it has sent may still arrive. */
+    void endProcess()
+    {
+        port.close();
+    }
+
     private final class Port implements ClientPort, Station.Reader
     {
         private final LinkSettings settings;
@@ -190,13 +197,13 @@ final class ClientHost
         @Override
         public long epochNs()
         {
-            return SimClock.EPOCH_NS + nanoTime();
+            return world.users().epochNs();
         }
 
         @Override
         public String processName()
         {
-            return "a simulated process";
+            return processName;
         }
 
         @Override

@@ -1,7 +1,5 @@
 package io.ukehi.sim;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.client.CommandDecoder;
 import io.ukehi.codecs.client.CommandRecordDecoder;
 import io.ukehi.codecs.client.ConfirmDecoder;
@@ -19,9 +17,13 @@ import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SubscribeDecoder;
 import io.ukehi.codecs.client.SubscribeEncoder;
 import io.ukehi.internal.aeron.MessageSeal;
+import io.ukehi.internal.statemachine.SessionState;
+import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Watches the messages of one client, to learn which call has which number in which session. It may also rewrite them
@@ -38,7 +40,7 @@ final class ClientWire
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int SESSION_KIND = 1;
 
-    final int version;
+    int version;
     /** The session whose messages the client has asked for last. */
     long subscribedSessionId;
     /** Whether a member has told the present client the identity of its cluster. */
@@ -110,7 +112,14 @@ final class ClientWire
             record.wrap(message, at, CommandRecordDecoder.BLOCK_LENGTH, CommandRecordDecoder.SCHEMA_VERSION);
             final byte[] command = Calls.bytes(message, record.limit(), record.length() - idsLength);
             sentSessionId = record.sessionId();
-            world.calls().onSent(user, record, command);
+            final int headLength = switch (record.kind())
+            {
+                case PLAIN -> 0;
+                case KEYED -> 1 + (command[0] & 0xFF);
+                case NUMBERED -> Long.BYTES;
+                default -> command.length;
+            };
+            world.calls().onSent(user, record, Arrays.copyOfRange(command, headLength, command.length));
             at = BitUtil.align(record.limit() + command.length, Long.BYTES);
         }
     }
@@ -163,8 +172,10 @@ final class ClientWire
         {
             for (final SimNode node : world.nodes())
             {
-                user.check(!node.isUp() || node.replica().appliedIndex() < world.invariants().committedIndex() ||
-                    null == node.replica().sessions().get(sentSessionId), "a session that is called lost is no more");
+                final boolean isCurrent =
+                    node.isUp() && node.replica().appliedIndex() >= world.invariants().committedIndex();
+                final SessionState session = isCurrent ? node.replica().sessions().get(sentSessionId) : null;
+                user.check(null == session || session.isOvertaken(), "a session that is called lost is no more");
             }
         }
     }

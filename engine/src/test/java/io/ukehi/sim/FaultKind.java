@@ -165,6 +165,14 @@ public enum FaultKind
     ADDRESS_REUSED,
     /** A new client reaches an old site that is near, and the cluster that is far. */
     OLD_SITE_ALIVE,
+    /** The process of a user dies, and closes nothing. */
+    USER_DIES,
+    /** A request key comes again with other bytes. */
+    KEY_REUSED,
+    /** A named sender learns that another process has taken its name. */
+    SENDER_OVERTAKEN,
+    /** A named sender gets a reply that the holder before it has missed. */
+    REPLY_INHERITED,
     /** The request of a program that embeds a node is lost. */
     LOST_REQUEST,
     /** The answer to such a program is lost. */

@@ -36,7 +36,8 @@ final class KvDialect implements Dialect
     {
         final StateMachine store = new CheckedStore(world);
         final long longestTimerNs = 4 * world.settings().electionMaxNs;
-        return new Doorman(new TimedMachine(new PushingMachine(store, world.subscribers()), longestTimerNs), world);
+        final StateMachine timed = new TimedMachine(new PushingMachine(store, world.subscribers()), longestTimerNs);
+        return new Doorman(new OnceMachine(timed, world), world);
     }
 
     /** A CAS with two of the longest values. */

@@ -6,6 +6,7 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.tap.LogGoneException;
 import io.ukehi.tap.LogListener;
 import io.ukehi.tap.LogSubscriber;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -173,8 +174,12 @@ final class LogReader extends User
             if (command.sessionId() > 0)
             {
                 final Long last = sequences.put(command.sessionId(), command.correlationId());
-                final long appliedAt = world.calls().of(command).index;
-                check(0 == appliedAt || index == appliedAt, "a subscriber gets a command where it was applied");
+                final Call call = world.calls().of(command);
+                // A subscriber gets only what its member has applied, so the OnceMachine has seen it.
+                check(0 == call.index && !call.isOnce() || index == call.index,
+                    "a subscriber gets a command where it was applied");
+                check(null == call.command || Arrays.equals(call.command, Calls.bytes(buffer, at, length)),
+                    "a subscriber gets a command as its caller gave it");
                 check(null == last || last < command.correlationId(),
                 "a subscriber gets each command of a session once");
             }

@@ -1,6 +1,5 @@
 package io.ukehi.sim;
 
-import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
@@ -71,12 +70,7 @@ final class LongReplies extends WrappedMachine
 
     private void checkKeptReplies(final long index)
     {
-        final Sessions sessions = node.replica().sessions();
-        long keptBytes = 0;
-        for (int i = 0; i < sessions.count(); i++)
-        {
-            keptBytes += sessions.at(i).keptBytesFrom(0);
-        }
+        final long keptBytes = SenderNames.keptBytes(node.replica().sessions());
         Violation.check(keptBytes < node.world().members().agreedAt(index).replyLimit(),
             "no command is applied beyond the agreed limit of kept replies", node.id(), keptBytes);
     }

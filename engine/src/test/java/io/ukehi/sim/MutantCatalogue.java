@@ -37,6 +37,8 @@ final class MutantCatalogue
         MUTANTS.addAll(ClientMutants.all());
         MUTANTS.addAll(BudgetMutants.all());
         MUTANTS.addAll(DamageMutants.all());
+        MUTANTS.addAll(OnceMutants.keys());
+        MUTANTS.addAll(OnceMutants.names());
     }
 
     private MutantCatalogue()

@@ -52,6 +52,14 @@ final class NodeEvents
             act(node, event);
             world.invariants().afterStep(node);
             world.members().check(node);
+            if (world.hasKeys())
+            {
+                world.keys().check(node);
+            }
+            if (world.hasNames())
+            {
+                world.names().check(node);
+            }
             world.readers().onCommitted(world.invariants().committedIndex());
         }
         catch (final LastSend.Death death)

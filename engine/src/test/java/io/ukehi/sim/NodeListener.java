@@ -155,6 +155,13 @@ final class NodeListener extends ClientReplies
     }
 
     @Override
+    public void onRepeated(final SessionState session, final long sequence)
+    {
+        world.keys().onTime(node.replica().appliedClusterTimeNs());
+        super.onRepeated(session, sequence);
+    }
+
+    @Override
     public void onQueryFailed(final QueryFailedException failure)
     {
         if (!(failure.getCause() instanceof User.Planned))

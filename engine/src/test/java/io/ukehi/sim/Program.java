@@ -25,17 +25,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code read} for a state machine of your own. The simulated world advances while such a call idles. The program is
  * interrupted, reads after an unknown outcome as the manual advises, and has a watch whose listener misbehaves.
  */
-final class Program extends User
+final class Program extends WaitingUser
 {
     private static final ReadConsistency[] CONSISTENCIES =
         {ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE, ReadConsistency.FOLLOWER, ReadConsistency.ANY_AGE};
 
-    /** Polls that find work without a pause, after which time must pass. */
-    private static final int MAX_BUSY_POLLS = 16;
-
-    private final Turns turns;
-    /** One of so many waits in a call ends with an interrupt. */
-    private final int interruptRarity;
     private final Subscriber watcher;
     /** Null if the program wants no lock. */
     private final LockHolder holder;
@@ -45,58 +39,19 @@ final class Program extends User
     private UkehiClient client;
     private KvClient store;
     private boolean isClosing;
-    private boolean isInCall;
     /** Whether the healthy cluster has committed a command of the present client. */
     private boolean isProven;
-    private int busyPolls;
-    private String lastProblem = "";
 
     Program(final World world, final int number, final boolean wantsLock, final SimRandom random)
     {
         super(world, number, random);
-        interruptRarity = 4 << random.nextInt(10);
-        turns = new Turns("simulated-user-" + number, this::run);
         watcher = world.dialect().isKeyValue() && host.wire.hasSubscriptions() && random.nextInt(4) > 0 ?
             Subscriber.ofWatch(this, WatchedTransaction.PREFIX + (random.nextBoolean() ? "" : "1")) : null;
         holder = wantsLock ? world.users().newHolder(this) : null;
     }
 
     @Override
-    void act()
-    {
-        turns.give();
-    }
-
-    @Override
-    void stop()
-    {
-        turns.stop();
-    }
-
-    @Override
-    public void idle(final int workCount)
-    {
-        if (workCount > 0 && ++busyPolls < MAX_BUSY_POLLS)
-        {
-            return;
-        }
-        busyPolls = 0;
-        wakeAt(world.timeNs() + (workCount > 0 ? SimSettings.MS : tickNs));
-        turns.await();
-        if (isInCall && happens(interruptRarity))
-        {
-            world.hit(FaultKind.INTERRUPT);
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void sleep(final long lengthNs)
-    {
-        rest(lengthNs);
-        turns.await();
-    }
-
-    private void run()
+    void run()
     {
         while (Phase.HEALTHY != phase)
         {
@@ -374,34 +329,6 @@ final class Program extends User
             return world.timeNs() - beganNs < messageTimeoutNs;
         }
         return false;
-    }
-
-    /** Returns what a call has thrown, or null. */
-    private Throwable timed(final long timeoutNs, final Runnable body)
-    {
-        final long beganNs = world.timeNs();
-        Throwable thrown = null;
-        isInCall = true;
-        try
-        {
-            body.run();
-        }
-        catch (final UkehiClientException ex)
-        {
-            thrown = ex;
-            lastProblem = ex.getMessage();
-            say("gets " + ex.getClass().getSimpleName() + ": " + ex.getMessage().replace('\n', ' '));
-            check(!lastProblem.contains("not from a key-value store"), "a client reads only from its own cluster");
-        }
-        catch (final Throwable ex)
-        {
-            rethrowUnplanned(ex);
-            thrown = ex;
-        }
-        isInCall = false;
-        Thread.interrupted();
-        check(world.timeNs() - beganNs <= timeoutNs + 4 * tickNs, "every call ends within its timeouts");
-        return thrown;
     }
 
     @Override

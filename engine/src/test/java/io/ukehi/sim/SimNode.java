@@ -128,6 +128,7 @@ final class SimNode implements RaftInvariants.Replica
         rules.checkRecovered(recovery.commitIndex());
         final RaftConfig config = settings.raftConfig(id, directory.logId(), random);
         config.initialCommitIndex = Math.max(snapshotIndex, recovery.commitIndex());
+        config.keys = world.keys().termsOf(id);
         config.maxCommandLength = world.dialect().maxCommandLength() /
             (settings.hasShortLimits && world.dialect().isKeyValue() && 0 == random.nextInt(4) ? SHORT_LIMIT_PART : 1);
         rules.begin();

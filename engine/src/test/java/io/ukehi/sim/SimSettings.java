@@ -90,6 +90,9 @@ final class SimSettings
     final boolean hasFewTimers;
     /** Whether users ask for {@link LongReplies}, and each start of a node has room for another few of them. */
     final boolean hasLongReplies;
+    /** Whether programs send commands with request keys, and whether named senders do. */
+    final boolean hasKeys;
+    final boolean hasNames;
     final int readers;
     final boolean isReadLease;
     /** Readers that know no other way than by lease: the first ones. */
@@ -189,6 +192,8 @@ final class SimSettings
         hasShortLimits = 0 == random.nextInt(8);
         hasFewTimers = 0 == random.nextInt(4);
         hasLongReplies = 0 == random.nextInt(3) && hasTimeForLongReplies();
+        hasKeys = 0 == random.nextInt(5);
+        hasNames = 0 == random.nextInt(5);
     }
 
     /** Twice the drift is what two clocks may differ by; a little more than that must do. */

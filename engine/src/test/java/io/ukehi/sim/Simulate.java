@@ -99,6 +99,22 @@ public final class Simulate
         }
     }
 
+    /** What went wrong in a seed's {@link Restores}, or else in its {@link MixUps}; null if nothing did. */
+    private static String smallReport(final long seed)
+    {
+        final Restores world = new Restores(seed);
+        try
+        {
+            world.run();
+            return mixUpReport(seed);
+        }
+        catch (final Violation violation)
+        {
+            return "VIOLATION: " + violation.getMessage() + "\n" + world.describe() + "\n" + stackOf(violation) +
+                "replay: ./ukehi simulate --seed " + seed;
+        }
+    }
+
     /** The top of the stack trace, if an unexpected exception caused the violation. */
     private static String stackOf(final Violation violation)
     {
@@ -127,6 +143,7 @@ public final class Simulate
             {
                 world.run(events);
                 total += world.events();
+                new Restores(seed + i).run();
                 bad += isMixedUpWell(seed + i, out) ? 0 : 1;
             }
             catch (final Violation violation)
@@ -185,8 +202,8 @@ public final class Simulate
         try
         {
             world.run(events);
-            final String mixUp = null == application ? mixUpReport(seed) : null;
-            return null != mixUp ? mixUp :
+            final String small = null == application ? smallReport(seed) : null;
+            return null != small ? small :
                 "seed " + seed + " violates nothing when it is run again: the simulator is not deterministic";
         }
         catch (final Violation violation)

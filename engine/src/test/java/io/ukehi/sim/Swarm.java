@@ -73,6 +73,7 @@ public final class Swarm
                 world.run(events);
                 collect(world);
                 new MixUps(base + number).run();
+                new Restores(base + number).run();
             }
             catch (final Violation found)
             {

@@ -1,7 +1,5 @@
 package io.ukehi.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ukehi.check.History;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.client.ContextAccess;
@@ -11,9 +9,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.NavigableMap;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A program that uses the cluster through the public calls of the production client. This class makes its settings,
@@ -63,6 +64,8 @@ abstract class User implements IdleStrategy
     long messageTimeoutNs;
     /** Calls that the client has accepted, or may accept, and has not sent yet. */
     final ArrayDeque<Call> unsent = new ArrayDeque<>();
+    /** What the present client has sent in all its sessions, by sequence; null unless it has a sender's name. */
+    NavigableMap<Long, Call> namedCalls;
     /** Calls of the present client with an unknown outcome, after which it has not read yet. */
     private final List<Call> unknown = new ArrayList<>();
     /** The members that the present client's settings name. */

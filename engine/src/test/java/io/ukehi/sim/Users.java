@@ -24,6 +24,8 @@ final class Users
     private final boolean hasDoorman;
     private final boolean hasLock;
     private final boolean isRestingAtLast;
+    /** All users have this wall clock, because they tell each other when a key was first sent. */
+    private final SimClock clock;
     /** Nodes that have been members: a bit for each, by its id. */
     private long formerMembers;
     /** As the last leader had them. */
@@ -45,11 +47,24 @@ final class Users
         hasDoorman = 0 == random.nextInt(3);
         hasLock = world.dialect().isKeyValue() && 0 == random.nextInt(4);
         isRestingAtLast = 0 == random.nextInt(hasLock ? 2 : 6);
+        clock = new SimClock(random, 0);
     }
 
     void start()
     {
-        for (int i = 0; i < settings.senders; i++)
+        final int keyed = world.hasKeys() ? 2 : 0;
+        final int named = world.hasNames() ? random.between(2, 3) : 0;
+        for (int i = 0; i < keyed; i++)
+        {
+            all.add(new KeyedProgram(world, all.size(), random.split(all.size())));
+        }
+        final SenderNames.Name shared = new SenderNames.Name("gateway");
+        for (int i = 0; i < named; i++)
+        {
+            all.add(new NamedProgram(
+                world, all.size(), i < 2 ? shared : new SenderNames.Name("bridge"), random.split(all.size())));
+        }
+        for (int i = keyed + named; i < settings.senders; i++)
         {
             all.add(new Sender(world, all.size(), random.split(all.size())));
         }
@@ -239,8 +254,23 @@ final class Users
     /** A leader has applied its own command, and has appended for so long since then. */
     void onCommitDelay(final long delayNs)
     {
-        final long timeoutNs = settings.sessionLimits.timeoutNs();
-        overloadEndNs = delayNs > timeoutNs / 2 ? world.timeNs() + 2 * timeoutNs : overloadEndNs;
+        if (delayNs > settings.sessionLimits.timeoutNs() / 2)
+        {
+            onOverload();
+        }
+    }
+
+    /** Commands may find no room for a while. */
+    void onOverload()
+    {
+        overloadEndNs = world.timeNs() + 2 * settings.sessionLimits.timeoutNs();
+    }
+
+    /** The time on the users' wall clock, which differs from cluster time by hours. */
+    long epochNs()
+    {
+        clock.worldTime(world.timeNs());
+        return clock.epochNs();
     }
 
     /** Whether commits have lately taken so long that a leader could not renew sessions in time. */

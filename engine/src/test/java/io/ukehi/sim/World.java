@@ -35,6 +35,8 @@ public final class World
     private final ClientNetwork clientNetwork;
     private final Users users;
     private final Calls calls = new Calls();
+    private final RequestKeys keys;
+    private final SenderNames names = new SenderNames(this);
     private final Readers readers;
     private final Subscribers subscribers = new Subscribers();
     private final FaultInjector faults;
@@ -94,6 +96,7 @@ public final class World
         this.processes = new Processes(this, random);
         this.longCommands = new LongCommands(this, random);
         this.lastChecks = new LastChecks(this, random);
+        this.keys = new RequestKeys(this, new SimRandom(seed).split(8));
         for (int id = 1; id <= settings.size; id++)
         {
             nodes.add(new SimNode(this, id, random.split(100 + id)));
@@ -351,6 +354,26 @@ public final class World
     boolean hasLongReplies()
     {
         return settings.hasLongReplies && dialect.isKeyValue();
+    }
+
+    boolean hasKeys()
+    {
+        return settings.hasKeys && dialect.isKeyValue();
+    }
+
+    boolean hasNames()
+    {
+        return settings.hasNames && dialect.isKeyValue();
+    }
+
+    RequestKeys keys()
+    {
+        return keys;
+    }
+
+    SenderNames names()
+    {
+        return names;
     }
 
     int maxReplyLength()

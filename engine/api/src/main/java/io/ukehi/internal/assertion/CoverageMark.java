@@ -204,7 +204,19 @@ public enum CoverageMark
     /** A query waits until its connection has room for the answer. */
     QUERY_HELD,
     /** The leader writes an entry that only lets the members drop confirmed replies. */
-    REPLIES_RELEASED;
+    REPLIES_RELEASED,
+    /** The table of request keys has no room for a new key. */
+    KEYS_FULL,
+    /** A key is settled that the cluster may have forgotten or lost. */
+    KEY_SETTLED_AS_FORGOTTEN,
+    /** A member loads request keys from a snapshot. */
+    KEYS_LOADED,
+    /** The holder of a sender's name takes it again, because its session has ended. */
+    NAME_TAKEN_AGAIN,
+    /** An operator removes a sender's name. */
+    NAME_REMOVED,
+    /** A member loads a sender's name without a session from a snapshot. */
+    IDLE_NAME_LOADED;
 
     /** Switches counting on. */
     public static final String PROPERTY = "ukehi.coverage.marks";

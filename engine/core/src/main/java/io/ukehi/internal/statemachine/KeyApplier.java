@@ -1,6 +1,7 @@
 package io.ukehi.internal.statemachine;
 
 import io.ukehi.codecs.entry.SettleEntryDecoder;
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.internal.raft.EntryCursor;
 
@@ -76,6 +77,10 @@ final class KeyApplier
                 SettleEntryDecoder.BLOCK_LENGTH, SettleEntryDecoder.SCHEMA_VERSION);
             final Verdict verdict = keys.mayHaveLost(nowNs, settle.firstSentNs(), settle.ageNs()) ?
                 Verdict.KEY_FORGOTTEN : Verdict.KEY_BARRED;
+            if (Verdict.KEY_FORGOTTEN == verdict)
+            {
+                CoverageMark.KEY_SETTLED_AS_FORGOTTEN.hit();
+            }
             add(verdict, 0, 0);
             session.keepRefusal(verdict, 0);
         }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
@@ -77,6 +78,7 @@ final class KeySnapshot
         {
             if (hasHead)
             {
+                CoverageMark.KEYS_LOADED.hit();
                 keys.table().load(buffer, offset, length, maxReplyLength);
                 return;
             }

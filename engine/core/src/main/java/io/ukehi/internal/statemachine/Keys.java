@@ -1,5 +1,6 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.raft.Terms;
 import io.ukehi.statemachine.SnapshotLoader;
@@ -123,7 +124,11 @@ public final class Keys
         {
             forget(nowNs, 1);
         }
-        refusedCount += usedBytes() < limit ? 0 : 1;
+        if (usedBytes() >= limit)
+        {
+            CoverageMark.KEYS_FULL.hit();
+            refusedCount++;
+        }
         return usedBytes() < limit;
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.statemachine.ClientIdentity;
 import java.util.Collection;
 import java.util.NavigableMap;
@@ -96,6 +97,10 @@ public final class Senders
         final boolean wasOpen = sender.isSessionOpen;
         if (null != before)
         {
+            if (sender.holderId() == claim.holderId())
+            {
+                CoverageMark.NAME_TAKEN_AGAIN.hit();
+            }
             session.takeOver(before);
             if (wasOpen)
             {
@@ -138,6 +143,7 @@ public final class Senders
         {
             return null == sender ? ClaimResult.NO_SUCH_NAME : ClaimResult.HELD;
         }
+        CoverageMark.NAME_REMOVED.hit();
         byName.remove(name);
         memory.onRemoved(sender.session);
         countIdle();
@@ -215,6 +221,10 @@ public final class Senders
             sender.isSessionOpen = 0 != sessionId;
             sender.session = sender.isSessionOpen ? openSessions.apply(sessionId) : SessionState.readFrom(in);
             in.check(null != sender.session, "name with session", sessionId);
+            if (!sender.isSessionOpen)
+            {
+                CoverageMark.IDLE_NAME_LOADED.hit();
+            }
             sender.session.sender = sender;
             memory.onChanged(sender.session);
             byName.put(sender.name(), sender);
