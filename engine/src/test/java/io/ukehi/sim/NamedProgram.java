@@ -153,6 +153,7 @@ final class NamedProgram extends MortalProgram
             sleep(4 * tickNs);
         }
         name.isFinishing = true;
+        boolean isPauseDue = 0 == random.nextInt(8);
         for (committedCount = 0; committedCount < 2;)
         {
             if (null == client)
@@ -162,6 +163,12 @@ final class NamedProgram extends MortalProgram
                 continue;
             }
             offer();
+            if (isPauseDue && !commands.isEmpty())
+            {
+                // The session expires with a command in flight, and nobody else wants the name.
+                isPauseDue = false;
+                sleep(settings.sessionLimits.timeoutNs() * random.between(4, 9) / 4);
+            }
             if (null != client)
             {
                 poll();
