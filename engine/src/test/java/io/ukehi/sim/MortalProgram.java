@@ -186,7 +186,8 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
         {
             // The client drops a reply that comes after the timeout, and confirms it.
             call.isHandled |= world.timeNs() >= call.dueNs;
-            onUnknown(call, false);
+            // A named sender keeps its commands while it waits for room for its next session.
+            onUnknown(call, null != namedCalls && 0 == client.sessionId());
             return;
         }
 
