@@ -30,6 +30,8 @@ final class ClientMutants
                 "client/WaitingCalls", "if (core.session.shutOuts.isTurnedAwayAfter(sessionCount))", "if (false)"),
             new Mutant("a client's command waits beyond its timeout", 70, "client/Session",
                 "window.pollExpired(nowNs, messageTimeoutNs)", "window.pollExpired(nowNs, 2 * messageTimeoutNs)"),
+            new Mutant("an operator's call waits beyond its timeout", 70, "client/OperatorCalls",
+                "core.adminAnswer, tryNs,", "core.adminAnswer, ctx.keepAliveTimeoutNs(),"),
             new Mutant("a client tells members an address that it has lost", 70, "internal/client/ClientTransport",
                 "if (hasMoved())", "if (false)"),
             new Mutant("a client sends a command without checking its session after a rest", 70, "client/Silences",

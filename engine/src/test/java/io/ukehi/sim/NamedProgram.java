@@ -120,7 +120,12 @@ final class NamedProgram extends MortalProgram
         client = UkehiClient.openForQueries(nextProcess());
         if (random.nextBoolean())
         {
-            list();
+            if (list() && happens(2))
+            {
+                // The client still has its leader, so the next request gets lost.
+                host.cut(-1, 8 * tickNs);
+                list();
+            }
         }
         else
         {
@@ -140,7 +145,7 @@ final class NamedProgram extends MortalProgram
     /** Returns whether a leader has answered. */
     private boolean list()
     {
-        return null == timed(2 * messageTimeoutNs,
+        return null == timed(messageTimeoutNs,
             () -> names.onListed(this, name, client.senders(Duration.ofNanos(messageTimeoutNs))));
     }
 

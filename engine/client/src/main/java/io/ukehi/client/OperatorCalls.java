@@ -185,7 +185,8 @@ final class OperatorCalls
             {
                 break;
             }
-            calls.await(() -> null != core.adminAnswer, ctx.keepAliveTimeoutNs(), WHEN);
+            final long tryNs = Math.min(ctx.keepAliveTimeoutNs(), deadlineNs - clock.nanoTime());
+            calls.await(() -> null != core.adminAnswer, tryNs, WHEN);
             answer = core.adminAnswer;
             final AdminOutcome code = null == answer ? null : answer.outcome();
             if (AdminOutcome.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
