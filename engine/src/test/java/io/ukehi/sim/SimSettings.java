@@ -135,9 +135,7 @@ final class SimSettings
         idleNs = heartbeatNs / random.between(1, 4);
         cycleDelayNs = random.nextBoolean() ? 0 : random.between(10 * US, 2 * MS);
         minDelayNs = random.between(20 * US, 2 * MS);
-        // Now and then elections are over before all have heard of them.
-        final long mostDelayNs = 0 == random.nextInt(6) ? 2 * electionMaxNs : electionMinNs / 4;
-        maxDelayNs = minDelayNs + random.nextLong(1 + random.nextLong(mostDelayNs));
+        maxDelayNs = maxDelayNs(random);
         flushDelayNs = random.between(20 * US, 20 * US + random.nextLong(10 * MS));
         isFifo = 0 == random.nextInt(3);
         driftPerMillion = random.nextBoolean() ? 0 : random.between(100, 30_000);
@@ -247,6 +245,13 @@ final class SimSettings
     private long shortReadTimeoutNs(final SimRandom random)
     {
         return 8 * farNs + random.between(electionMinNs / 8, electionMinNs);
+    }
+
+    /** Now and then elections are over before all have heard of them. */
+    private long maxDelayNs(final SimRandom random)
+    {
+        final long mostDelayNs = 0 == random.nextInt(6) ? 2 * electionMaxNs : electionMinNs / 4;
+        return minDelayNs + random.nextLong(1 + random.nextLong(mostDelayNs));
     }
 
     private int maxValueLength(final SimRandom random)
