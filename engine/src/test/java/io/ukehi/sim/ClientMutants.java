@@ -19,7 +19,7 @@ final class ClientMutants
             new Mutant("a client does not wait for a site that is far away", 67, "client/FirstCheck",
                 "isOtherSitePossible() ? farNs : 0;", "0;"),
             new Mutant("a client closes its session at a message timeout", 68, "client/Session",
-                " && hasUnknown() && nowNs - answeredNs >= timeoutNs)", " && hasUnknown())"),
+                "hasGivenUp() && nowNs - answeredNs >= timeoutNs &&", "hasGivenUp() &&"),
             new Mutant("a client's lease outlasts its session", 68, "kv/LeaderLease",
                 " && now.sessionId == client.sessionId();", ";"),
             new Mutant("a client's lease outlasts the session timeout", 68, "kv/LeaderLease",

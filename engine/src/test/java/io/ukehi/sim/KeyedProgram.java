@@ -60,7 +60,7 @@ final class KeyedProgram extends MortalProgram
         final Throwable thrown = request(() ->
         {
             final Settlement answer = hasTime ? client.settle(request.key, firstSentAt) : client.settle(request.key);
-            say("settles " + request.key + ": " + answer);
+            say("settles " + request.key + ": " + answer.getClass().getSimpleName());
             switch (answer)
             {
                 case Settlement.Applied applied ->
