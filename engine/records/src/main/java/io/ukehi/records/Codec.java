@@ -29,8 +29,8 @@ public interface Codec<T>
      * sealed interface and each constant needs a {@link Tag}. No value, component or element may be null.
      * <p>
      * Each value has exactly one encoding. It has at most 16 MiB, 1,048,576 elements in all its collections together,
-     * and 32 levels of records. A record has at most 64 components. A {@code BigDecimal} has a scale from -1,000 to
-     * 1,000, and at most 4,095 bits.
+     * and 65,536 records in at most 32 levels. A record has at most 64 components. A {@code BigDecimal} has a scale
+     * from -1,000 to 1,000, and at most 4,095 bits.
      * <p>
      * Once it is warm, the codec allocates only the decoded values. The exceptions are values above 64 KiB, decimals,
      * the iterators of collections, and the decoding of text that is not ASCII.

@@ -89,11 +89,10 @@ public final class Schema
     }
 
     /**
-     * Compares this schema with the description in a file. If all changes are harmless, it updates the file, so that
-     * the next check also protects the additions. If the file does not exist, it writes the file and fails, so that a
-     * build without the file cannot pass.
+     * Compares this schema with the description in a file. If the file does not exist, or if all changes are harmless,
+     * it writes the file and fails once. So no build passes with a file that does not protect the newest additions.
      *
-     * @throws AssertionError           if the file was missing, or with the list of {@link #conflictsWith(String)}.
+     * @throws AssertionError           if it has written the file, or with the list of {@link #conflictsWith(String)}.
      * @throws IllegalArgumentException if the file holds no description.
      * @throws UncheckedIOException     if the file cannot be read or written.
      */
@@ -120,6 +119,8 @@ public final class Schema
             if (!stored.equals(current))
             {
                 Files.writeString(file, current);
+                throw new AssertionError("the changes since " + file + " are harmless, and the file has now been " +
+                    "updated: commit it, and run the test again");
             }
         }
         catch (final IOException ex)

@@ -291,15 +291,54 @@ class FormatTest
     @Test
     void shouldLimitTheElementsOfAllCollectionsTogetherAlikeInBothDirections()
     {
-        final List<Empty> half = Collections.nCopies(MAX_ELEMENTS / 2 - 1, new Empty());
+        final List<Boolean> half = Collections.nCopies(MAX_ELEMENTS / 2 - 1, false);
         final byte[] halfBytes = framed(new byte[half.size()]);
-        final byte[] most = Codec.of(Lists.class).encode(new Lists(List.of(half, half)));
+        final byte[] most = Codec.of(Flags.class).encode(new Flags(List.of(half, half)));
         assertArrayEquals(framed(join(bytes("02"), join(halfBytes, halfBytes))), most);
-        assertEquals(half.size(), Codec.of(Lists.class).decode(most).lists().getLast().size());
-        assertEquals("cannot encode Lists.lists[2]: the collections have more than 1048576 elements together. Split " +
-            "the value", unwritable(Lists.class, new Lists(List.of(List.of(), half, half))));
-        assertTrue(malformed(Lists.class, framed(join(bytes("03 00"), join(halfBytes, halfBytes)))).reason()
+        assertEquals(half.size(), Codec.of(Flags.class).decode(most).lists().getLast().size());
+        assertEquals("cannot encode Flags.lists[2]: the collections have more than 1048576 elements together. Split " +
+            "the value", unwritable(Flags.class, new Flags(List.of(List.of(), half, half))));
+        assertTrue(malformed(Flags.class, framed(join(bytes("03 00"), join(halfBytes, halfBytes)))).reason()
             .endsWith("the collections have more than 1048576 elements together"));
+    }
+
+    record Flags(List<List<Boolean>> lists)
+    {
+    }
+
+    @Test
+    void shouldLimitTheRecordsAlikeInBothDirections()
+    {
+        final List<Empty> most = Collections.nCopies(65_535, new Empty());
+        final Lists value = new Lists(List.of(most));
+        assertEquals(value, Codec.of(Lists.class).decode(Codec.of(Lists.class).encode(value)));
+        assertTrue(unwritable(Lists.class, new Lists(List.of(most, List.of(new Empty()))))
+            .endsWith("more than 65536 records. Split the value"));
+        assertTrue(malformed(Lists.class, framed(join(bytes("01"), framed(new byte[65_536])))).reason()
+            .endsWith("more than 65536 records"));
+    }
+
+    record Envelope(byte[] inner)
+    {
+        Envelope
+        {
+            if (inner.length > 0)
+            {
+                Codec.of(Envelope.class).decode(inner);
+            }
+        }
+    }
+
+    @Test
+    void shouldLimitTheDepthOfACodecThatAConstructorCalls()
+    {
+        byte[] nested = bytes("00");
+        for (int depth = 1; depth < 32; depth++)
+        {
+            nested = framed(framed(nested));
+        }
+        assertTrue(Codec.of(Envelope.class).decode(nested).inner().length > 0);
+        malformed(Envelope.class, framed(framed(nested)));
     }
 
     @Test

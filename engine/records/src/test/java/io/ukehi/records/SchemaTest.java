@@ -251,8 +251,10 @@ class SchemaTest
     void shouldUpdateTheFileOnlyAfterHarmlessChanges(@TempDir final Path directory) throws IOException
     {
         final Path file = Files.writeString(directory.resolve("wallet.schema"), stored("from:", "source:"));
-        SCHEMA.check(file);
+        final String message = assertThrows(AssertionError.class, () -> SCHEMA.check(file)).getMessage();
+        assertTrue(message.endsWith("commit it, and run the test again"), message);
         assertEquals(TEXT, Files.readString(file));
+        SCHEMA.check(file);
 
         final String conflicting = stored("amount: long", "amount: int");
         Files.writeString(file, conflicting);

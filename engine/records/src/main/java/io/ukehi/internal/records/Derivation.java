@@ -306,7 +306,13 @@ final class Derivation
         final EnumOf shape = new EnumOf(type, new ArrayList<>());
         known.put(type, shape);
         final Map<Integer, String> taken = new HashMap<>();
-        for (final Object constant : type.getEnumConstants())
+        final Object[] constants = type.getEnumConstants();
+        if (null == constants)
+        {
+            throw refusal(path, "the enumeration " + type.getSimpleName() + " is still being initialized",
+                "Keep the codec in another class than the enumeration and its interfaces");
+        }
+        for (final Object constant : constants)
         {
             final Enum<?> value = (Enum<?>)constant;
             final Field field = field(type, value.name());

@@ -20,16 +20,22 @@ final class Input
     private int version;
     private int depth;
     private int elements;
+    private int records;
     private boolean isLenient;
-    private boolean isOpen;
+    /** The thread's own input, which knows the innermost open one. */
+    private Input own;
+    private Input innermost;
+    /** The input of the record whose constructor has opened this one; null for none. */
+    private Input outer;
 
     /** One copy of all bytes costs less than a call of the buffer for each of them. */
     static Input open(
         final DirectBuffer buffer, final int offset, final int length, final int version, final boolean isLenient)
     {
         final Input own = OWN.get();
-        // The constructor of a record may itself use a codec.
-        final Input in = own.isOpen || length > Limits.KEPT_ARRAY_LENGTH ? new Input() : own;
+        // The constructor of a record may itself use a codec. That must escape neither the limits nor the version.
+        final Input outer = own.innermost;
+        final Input in = null != outer || length > Limits.KEPT_ARRAY_LENGTH ? new Input() : own;
         if (length > in.bytes.length)
         {
             in.bytes = new byte[in == own ? BitUtil.findNextPositivePowerOfTwo(length) : length];
@@ -37,17 +43,25 @@ final class Input
         buffer.getBytes(offset, in.bytes, 0, length);
         in.position = 0;
         in.limit = length;
-        in.version = version;
-        in.depth = 0;
-        in.elements = 0;
+        in.version = null == outer ? version : Math.min(version, outer.version);
+        in.depth = null == outer ? 0 : outer.depth;
+        in.elements = null == outer ? 0 : outer.elements;
+        in.records = null == outer ? 0 : outer.records;
         in.isLenient = isLenient;
-        in.isOpen = true;
+        in.own = own;
+        in.outer = outer;
+        own.innermost = in;
         return in;
     }
 
     void close()
     {
-        isOpen = false;
+        own.innermost = outer;
+        if (null != outer)
+        {
+            outer.elements = elements;
+            outer.records = records;
+        }
     }
 
     int version()
@@ -204,6 +218,10 @@ final class Input
         if (++depth > Limits.MAX_DEPTH)
         {
             throw fault(Limits.TOO_DEEP);
+        }
+        if (++records > Limits.MAX_RECORDS)
+        {
+            throw fault(Limits.TOO_MANY_RECORDS);
         }
         final int length = getLength();
         final int outerLimit = limit;

@@ -6,6 +6,8 @@ final class Limits
     static final int MAX_LENGTH = 16 * 1024 * 1024;
     /** In all collections of a value together. An element of one byte can take dozens of bytes on the heap. */
     static final int MAX_ELEMENTS = 1024 * 1024;
+    /** In a value. One byte can be a whole record with 64 defaults, which takes over 500 bytes on the heap. */
+    static final int MAX_RECORDS = 64 * 1024;
     /**
      * Types can recur only through records, so the depth of records bounds the stack. A level needs more stack the more
      * components its record has. With both at their limit, a value must fit into half of the usual stack of 1 MiB.
@@ -23,6 +25,7 @@ final class Limits
 
     static final String TOO_LONG = "the value has more than " + MAX_LENGTH + " bytes";
     static final String TOO_MANY = "the collections have more than " + MAX_ELEMENTS + " elements together";
+    static final String TOO_MANY_RECORDS = "the value has more than " + MAX_RECORDS + " records";
     static final String TOO_DEEP = "the records are nested more than " + MAX_DEPTH + " deep";
 
     private Limits()

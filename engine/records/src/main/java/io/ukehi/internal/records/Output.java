@@ -21,6 +21,7 @@ final class Output
     private int version;
     private int depth;
     private int elements;
+    private int records;
     private boolean isOpen;
 
     static Output open(final int version)
@@ -32,6 +33,7 @@ final class Output
         out.version = version;
         out.depth = 0;
         out.elements = 0;
+        out.records = 0;
         out.isOpen = true;
         return out;
     }
@@ -192,6 +194,10 @@ final class Output
         if (++depth > Limits.MAX_DEPTH)
         {
             throw new Fault(Limits.TOO_DEEP + ". Use a List in place of a long chain");
+        }
+        if (++records > Limits.MAX_RECORDS)
+        {
+            throw new Fault(Limits.TOO_MANY_RECORDS + ". Split the value");
         }
         final int lengthIndex = beginLength();
         keep();
