@@ -242,8 +242,8 @@ public interface StateMachine
      * leadership after a while, and takes the snapshot as a follower. Clients have to wait for such a snapshot only if
      * no other member can lead.
      * <p>
-     * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks at least
-     * after each MiB of commands. Once the answer is false, the node writes the rest of the snapshot at full speed, and
+     * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks after
+     * each entry of the log. Once the answer is false, the node writes the rest of the snapshot at full speed, and
      * commands wait as long as the answer stays false.
      */
     default boolean isAppliedDuringSnapshot()

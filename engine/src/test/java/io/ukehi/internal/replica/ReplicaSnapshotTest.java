@@ -608,6 +608,31 @@ class ReplicaSnapshotTest
     }
 
     @Test
+    void shouldEndABatchAtTheCommandThatFillsTheMemoryOfAFrozenState()
+    {
+        final KvStateMachine small = new KvStateMachine(9000);
+        machine = small;
+        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 16);
+        start();
+        lead();
+        put(70);
+        replica.takeSnapshot();
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[512]);
+        for (int i = 69; i >= 0; i--)
+        {
+            final UnsafeBuffer key = new UnsafeBuffer(("key-" + i).getBytes(US_ASCII));
+            replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+        }
+        for (int i = 0; i < 100 && small.isAppliedDuringSnapshot(); i++)
+        {
+            cycle();
+        }
+        assertFalse(small.isAppliedDuringSnapshot());
+        assertTrue(replica.appliedIndex() < replica.raft().commitIndex(), "the rest of the batch waits");
+        settle();
+    }
+
+    @Test
     void shouldOverwriteADamagedSnapshotWhenNothingCanBeCommittedWithoutIt()
     {
         start();

@@ -77,6 +77,12 @@ final class DeferredServices implements Services
         sessions.remove(key(sessionId), 0, Long.BYTES);
     }
 
+    /** What the open sessions count in the size of the state. */
+    long sessionBytes()
+    {
+        return sessions.tree.size() * Rows.size(Long.BYTES, Long.BYTES);
+    }
+
     @Override
     public long push(final long sessionId, final DirectBuffer buffer, final int offset, final int length)
     {

@@ -38,7 +38,14 @@ final class Rows
         this.arena = tables.arena;
         this.tree = new Tree(arena);
         this.walk = new SnapshotWalk(arena, tree);
-        this.hashFactor = number * 0x9E3779B97F4A7C15L | 1;
+        this.hashFactor = mix(number) | 1;
+    }
+
+    /** With factors that are multiples of each other, equal rows of several tables would cancel in the digest. */
+    private static long mix(final int number)
+    {
+        final long product = number * 0x9E3779B97F4A7C15L;
+        return (product ^ product >>> 31) * 0xBF58476D1CE4E5B9L;
     }
 
     /** What a row counts against the limits. */
@@ -148,6 +155,7 @@ final class Rows
         {
             return false;
         }
+        tables.charge(UndoLog.CHANGE_LENGTH);
         tree.remove();
         uncount(record);
         onLayoutChanged();

@@ -43,9 +43,12 @@ public abstract class TableMachine implements StateMachine
     /**
      * The bytes that one command or event may write: 16 MiB. Each {@link BufferTable#put} counts its key, its value and
      * {@link BufferTable#ROW_OVERHEAD}. Each message counts its length and 80 bytes, and each timer that is set counts
-     * 72. Removals count nothing. The limit bounds the memory that the undo needs.
+     * 72. A removal counts 16. The limit bounds the memory that the undo needs.
      */
     public static final int MAX_WRITE_LENGTH = 16 * 1024 * 1024;
+
+    /** The blocks of one command's changes, which are up to a quarter longer than their rows. */
+    private static final long WRITE_MEMORY = MAX_WRITE_LENGTH / 4 * 5;
 
     /** What may change the state besides a command. */
     public enum Event
@@ -81,7 +84,7 @@ public abstract class TableMachine implements StateMachine
 
     /**
      * Creates a machine with a given capacity, such as one of several in a process. It may take twice as much direct
-     * memory.
+     * memory, and 20 MiB more for the changes of one command.
      *
      * @param capacity the greatest {@link #stateSize()} for which this member has memory, 0 or more. The lowest
      *                 capacity of all members becomes the limit. With {@link Long#MAX_VALUE} a node stops when it runs
@@ -180,8 +183,8 @@ public abstract class TableMachine implements StateMachine
     /**
      * Called after the changes of an event were undone. The event itself has happened and does not come again: the
      * timer has fired, or the session has begun or ended. This method may make other changes instead, such as setting
-     * the timer again, for which there is room, or closing the new session. If they are refused too, nothing follows.
-     * The default does nothing.
+     * the timer again, which the state's limit always allows, or closing the new session. If they are refused too,
+     * nothing follows. The default does nothing.
      *
      * @param id            the id of the timer or the session, or the term.
      * @param clusterTimeNs the cluster time of the event, in nanoseconds since the epoch.
@@ -227,7 +230,7 @@ public abstract class TableMachine implements StateMachine
     public final void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
-        final long sizeBefore = tables.size();
+        final long sizeBefore = sizeWithoutSessions();
         RefusedException refusal = null;
         tables.begin();
         try
@@ -250,16 +253,22 @@ public abstract class TableMachine implements StateMachine
         }
     }
 
+    /** A session begins even in a full state, so its end must leave no room for rows. */
+    private long sizeWithoutSessions()
+    {
+        return tables.size() - services.sessionBytes();
+    }
+
     /**
      * Commits or undoes the change of a callback.
      *
      * @param thrown     by the callback, or null.
-     * @param sizeBefore the state may always be as large as this, even above a lowered limit.
+     * @param sizeBefore the {@link #sizeWithoutSessions()} may always be as large as this, even above the limit.
      * @return why the change was undone, or null.
      */
     private RefusedException end(final RefusedException thrown, final long sizeBefore)
     {
-        if (null == thrown && tables.size() <= Math.max(limit, sizeBefore))
+        if (null == thrown && (tables.size() <= limit || sizeWithoutSessions() <= sizeBefore))
         {
             tables.commit();
             services.commit();
@@ -304,10 +313,9 @@ public abstract class TableMachine implements StateMachine
     private void onEvent(
         final Event event, final long id, final long timeNs, final CommandHeader header, final SessionEnd reason)
     {
-        final long sizeBeforeEvent = tables.size();
+        // A timer that has fired leaves room for the next one.
+        final long sizeBefore = sizeWithoutSessions();
         record(event, id);
-        // A timer that has fired leaves room for the next one, and a session begins even in a full state.
-        final long sizeBefore = Math.max(sizeBeforeEvent, tables.size());
         final RefusedException refusal = attempt(null, event, id, timeNs, header, reason, sizeBefore);
         if (null != refusal)
         {
@@ -397,7 +405,7 @@ public abstract class TableMachine implements StateMachine
     {
         if (!hasOwnCapacity)
         {
-            capacity = MemoryRule.capacity(MemoryRule.direct() / groups, nodeBytes);
+            capacity = MemoryRule.capacity(MemoryRule.direct() / groups, nodeBytes + WRITE_MEMORY);
         }
     }
 

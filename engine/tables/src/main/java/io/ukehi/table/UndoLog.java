@@ -12,6 +12,9 @@ import java.util.Arrays;
  */
 final class UndoLog
 {
+    /** The bytes of heap that a change takes. */
+    static final int CHANGE_LENGTH = 2 * Long.BYTES;
+
     private static final int INITIAL_LENGTH = 256;
     /** A longer array is given up after its callback. Only the removal of very many rows needs one. */
     private static final int MAX_KEPT_LENGTH = 1 << 19;

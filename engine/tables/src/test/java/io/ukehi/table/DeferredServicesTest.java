@@ -150,6 +150,15 @@ class DeferredServicesTest
     }
 
     @Test
+    void shouldLeaveNoRoomInAFullStateWhenASessionEnds()
+    {
+        machine.onStateLimit(0);
+        open(4);
+        machine.during(() -> put(machine.table, key(1), new byte[0]), () -> machine.onSessionClosed(4, 0));
+        assertEquals(0, machine.stateSize());
+    }
+
+    @Test
     void shouldStopWhenTheEngineGivesAnotherResultThanTheCommandGot()
     {
         machine.engine.publish(8, MESSAGE, 0, 1);

@@ -63,7 +63,7 @@ class TableSnapshotTest
         snapshot.complete();
         assertArrayEquals(expected.toArray(), snapshot.records.toArray());
         assertEquals(expected.stream().mapToInt(record -> record.length).sum(), snapshot.task.expectedLength());
-        assertEquals(-5455839227590963445L, machine.stateDigest());
+        assertEquals(3679009603914837117L, machine.stateDigest());
     }
 
     @Test

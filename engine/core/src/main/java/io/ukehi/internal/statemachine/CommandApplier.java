@@ -76,7 +76,7 @@ public final class CommandApplier
     private boolean started = false;
     private boolean isWaitingForRepair;
     private boolean isFrozen;
-    /** Timers that may still fire in this call of {@link #apply}. */
+    /** Timers that may still fire in this call of {@link #apply}. At 0 the call ends. */
     private int timersLeft;
 
     /**
@@ -203,10 +203,6 @@ public final class CommandApplier
         while (state.index < toIndex && !isWaitingForRepair && timersLeft > 0)
         {
             applyRun(toIndex);
-            if (isFrozen && !isAppliedDuringSnapshot())
-            {
-                break;
-            }
         }
         state.isBlocked = false;
         return (int)(state.index - fromIndex);
@@ -381,6 +377,11 @@ public final class CommandApplier
                 state.applyNewTerm();
             }
             sessionApplier.onEntryEnd();
+            // One short command can change much of a frozen state.
+            if (isFrozen && !isAppliedDuringSnapshot())
+            {
+                timersLeft = 0;
+            }
         }
         state.isInEntry = false;
         if (timersLeft <= 0)
