@@ -165,7 +165,8 @@ public final class Simulate
      * @param seed        the first seed; the others are the numbers that follow it.
      * @param seeds       the number of seeds to run.
      * @param events      the number of events in each seed before its faults end; 20,000 is a good value.
-     * @throws Violation if a seed violates a rule. Its message is the report of the first such seed.
+     * @throws Violation if a seed violates a rule. Its message is the report of the first such seed. It begins with the
+     *                   state machine's mistake if the test kit finds one, which it tries also if all seeds pass.
      */
     public static void check(final SimApplication application, final long seed, final long seeds, final long events)
     {
@@ -177,9 +178,23 @@ public final class Simulate
             }
             catch (final Violation violation)
             {
-                throw new Violation(report(seed + i, events, application), violation);
+                final Throwable mistake = TesterRun.mistakeOf(application, seed + i);
+                final String report = report(seed + i, events, application);
+                throw new Violation(null == mistake ? report :
+                    blame(mistake) + ". The simulator saw this effect: " + report.replaceFirst("^VIOLATION: ", ""),
+                    violation);
             }
         }
+        final Throwable mistake = TesterRun.mistakeOf(application, seed);
+        if (null != mistake)
+        {
+            throw new Violation(blame(mistake), mistake);
+        }
+    }
+
+    private static String blame(final Throwable mistake)
+    {
+        return "VIOLATION: your state machine has a mistake: " + mistake.getMessage();
     }
 
     /** Runs a seed again, and returns the report of its violation, with the command that replays it. */

@@ -18,12 +18,15 @@ public final class FaultySet implements StateMachine
     public enum Mistake
     {
         NONE, OMITS_A_ROW, IGNORES_FALSE, SKIPS_THE_REFUSED_ROW, IGNORES_FALSE_FOR_THE_LAST_ROW, WAITS_FOR_ROOM,
-        DOES_NOT_CLEAR, DOES_NOT_FREEZE, WRITES_THE_TIME, QUERY_CHANGES_STATE, LOADER_THROWS
+        DOES_NOT_CLEAR, DOES_NOT_FREEZE, WRITES_THE_TIME, QUERY_CHANGES_STATE, LOADER_THROWS, THAWS_ONLY_AT_THE_END,
+        WRITES_IN_ANY_ORDER
     }
 
     private final Mistake mistake;
     private final boolean hasDigest;
     private final NavigableSet<Long> rows = new TreeSet<>();
+    private NavigableSet<Long> notThawed;
+    private boolean isLoaded;
 
     public FaultySet(final Mistake mistake, final boolean hasDigest)
     {
@@ -74,7 +77,13 @@ public final class FaultySet implements StateMachine
         {
             frozen.pollFirst();
         }
-        return new Task(frozen);
+        if (Mistake.THAWS_ONLY_AT_THE_END == mistake)
+        {
+            // All tasks use up one copy, until one of them ends.
+            notThawed = null == notThawed ? frozen : notThawed;
+            return new Task(notThawed);
+        }
+        return new Task(Mistake.WRITES_IN_ANY_ORDER == mistake && isLoaded ? frozen.descendingSet() : frozen);
     }
 
     private final class Task implements SnapshotTask
@@ -86,7 +95,7 @@ public final class FaultySet implements StateMachine
         Task(final NavigableSet<Long> frozen)
         {
             this.frozen = frozen;
-            next = frozen.ceiling(Long.MIN_VALUE);
+            next = frozen.isEmpty() ? null : frozen.first();
             record.putLong(Long.BYTES, Mistake.WRITES_THE_TIME == mistake ? System.currentTimeMillis() : 0);
         }
 
@@ -101,7 +110,12 @@ public final class FaultySet implements StateMachine
                     next = Mistake.SKIPS_THE_REFUSED_ROW == mistake ? frozen.higher(next) : next;
                     return false;
                 }
+                if (null != notThawed)
+                {
+                    notThawed.remove(next);
+                }
             }
+            notThawed = null;
             return true;
         }
 
@@ -128,6 +142,7 @@ public final class FaultySet implements StateMachine
         {
             rows.clear();
         }
+        isLoaded = true;
         return (buffer, offset, length) -> rows.add(buffer.getLong(offset));
     }
 }

@@ -48,6 +48,8 @@ class SnapshotMistakesTest
         "DOES_NOT_CLEAR, false, clear all state in onLoadSnapshot",
         "DOES_NOT_FREEZE, true, Freeze the state in onTakeSnapshot",
         "DOES_NOT_FREEZE, false, Freeze the state in onTakeSnapshot",
+        "THAWS_ONLY_AT_THE_END, true, until the task",
+        "WRITES_IN_ANY_ORDER, false, the order of a hash map",
         "WRITES_THE_TIME, true, Look for a clock",
         "QUERY_CHANGES_STATE, true, onQuery must not change the state",
         "QUERY_CHANGES_STATE, false, a query that changes the state",
@@ -56,6 +58,13 @@ class SnapshotMistakesTest
     {
         final AssertionError error = assertThrows(AssertionError.class, () -> run(mistake, hasDigest));
         assertTrue(error.getMessage().contains(text), error::getMessage);
+    }
+
+    /** Members that have a digest do not compare the bytes of their snapshots. */
+    @Test
+    void shouldAllowAnyOrderWithADigest()
+    {
+        assertTrue(run(FaultySet.Mistake.WRITES_IN_ANY_ORDER, true).restart());
     }
 
     @Test

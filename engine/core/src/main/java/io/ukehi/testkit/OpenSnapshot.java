@@ -6,6 +6,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
@@ -14,7 +15,8 @@ import org.agrona.DirectBuffer;
  */
 final class OpenSnapshot implements SnapshotWriter
 {
-    private static final int MAX_IDLE_CALLS = 100_000;
+    /** A task may wait for a thread of its own. */
+    private static final long MAX_IDLE_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final StateMachine machine;
     private final SnapshotTask task;
@@ -23,7 +25,6 @@ final class OpenSnapshot implements SnapshotWriter
     private byte[] refused;
     private boolean isFull;
     private boolean isEnded;
-    private int idleCount;
     /** Thrown after the task has returned, because the task might catch it. */
     private String mistake;
 
@@ -52,19 +53,31 @@ final class OpenSnapshot implements SnapshotWriter
         {
             throw ignoredRefusal();
         }
-        if (++idleCount > MAX_IDLE_CALLS)
-        {
-            throw new AssertionError("the state machine's snapshot task neither writes a record nor ends");
-        }
         isEnded = isDone || task.hasFailed();
+    }
+
+    /** Closes the task before its end, as a node does when it gets the leader's snapshot. */
+    void abandon()
+    {
+        if (null != task)
+        {
+            task.close();
+        }
     }
 
     /** Runs the task to its end, and closes it. Returns null if there is no task, or if it has given up. */
     SnapshotRecords finish()
     {
+        long writtenNs = System.nanoTime();
         while (!isEnded)
         {
+            final int count = records.size();
             step();
+            writtenNs = count == records.size() ? writtenNs : System.nanoTime();
+            if (System.nanoTime() - writtenNs > MAX_IDLE_NS)
+            {
+                throw new AssertionError("the state machine's snapshot task neither writes a record nor ends");
+            }
         }
         if (null == task)
         {
@@ -100,7 +113,6 @@ final class OpenSnapshot implements SnapshotWriter
                     "on a clock, or on state that the task has not frozen";
             }
             records.add(record);
-            idleCount = 0;
         }
         refused = isFull ? record : null;
         return !isFull;

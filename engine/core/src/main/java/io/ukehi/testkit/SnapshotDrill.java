@@ -8,20 +8,39 @@ import java.util.function.Supplier;
 
 /**
  * Uses a state machine's snapshots as a cluster does only under load or after a fault: commands arrive while a snapshot
- * is written, and a follower that is behind loads one over its older state. The drill repeats the test's steps on
- * instances of its own, so it does not disturb the one that the test inspects.
+ * is written, a snapshot is abandoned, and a follower that is behind loads one over its older state. The drill repeats
+ * the test's steps on instances of its own, so it does not disturb the one that the test inspects.
  */
 final class SnapshotDrill<M extends StateMachine>
 {
-    /** A drill takes a snapshot after each step of a short test. These two limits keep a long test quick. */
-    private static final int MAX_SNAPSHOTS = 32;
+    /** Many snapshots meet the rows that live only briefly. Few snapshots each stay open for many commands. */
+    private static final List<Integer> SNAPSHOT_COUNTS = List.of(32, 2);
+    /** A drill takes no further snapshots after these bytes, so that it stays quick for a large state. */
     private static final long MAX_BYTES = 32 * 1024 * 1024;
 
     private final Supplier<MemberInMemory<M>> starter;
     /** The test's steps since the last drill. */
     private final List<Consumer<MemberInMemory<M>>> steps = new ArrayList<>();
-    /** The member that repeats the steps; null before the first drill. */
-    private MemberInMemory<M> writer;
+    /** The members that repeat the steps, one for each count of snapshots. */
+    private final List<MemberInMemory<M>> writers = new ArrayList<>();
+
+    /** A snapshot, and the digest of the state that it should contain. */
+    private record Taken(SnapshotRecords records, long digest)
+    {
+        /** Returns how a state machine differs after it has loaded some records; null if it does not. */
+        String differenceAfterLoading(final SnapshotRecords loaded, final StateMachine machine)
+        {
+            loaded.loadInto(machine);
+            if (digest != machine.stateDigest())
+            {
+                return "the digest was " + digest + " when the snapshot was taken, and is " + machine.stateDigest() +
+                    " after it was loaded";
+            }
+            final String difference = 0 == digest ? records.differenceTo(SnapshotRecords.of(machine)) : null;
+            return null == difference ? null : "after loading, the state machine writes another snapshot (" +
+                difference + "). The cause can also be the order of a hash map";
+        }
+    }
 
     /** @param starter starts a member with an empty state. */
     SnapshotDrill(final Supplier<MemberInMemory<M>> starter)
@@ -37,71 +56,82 @@ final class SnapshotDrill<M extends StateMachine>
     /** @throws AssertionError with the state machine's mistake. */
     void run()
     {
-        if (null == writer)
+        for (int i = 0; i < SNAPSHOT_COUNTS.size(); i++)
         {
-            writer = starter.get();
+            if (writers.size() == i)
+            {
+                writers.add(starter.get());
+            }
+            repeatSteps(writers.get(i), Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i))));
+            // The tester's members restart now, and all must have the same terms and indexes.
+            writers.get(i).restart();
         }
+        steps.clear();
+    }
+
+    private void repeatSteps(final MemberInMemory<M> writer, final int stride)
+    {
         final MemberInMemory<M> follower = starter.get();
-        final int stride = Math.max(1, Math.ceilDiv(steps.size(), MAX_SNAPSHOTS));
         long bytes = 0;
-        int from = 0;
-        while (true)
+        int to = 0;
+        int from;
+        do
         {
-            final int to = bytes > MAX_BYTES ? steps.size() : Math.min(from + stride, steps.size());
-            final SnapshotRecords snapshot = SnapshotRecords.of(writer.machine);
-            if (null == snapshot)
+            from = to;
+            to = bytes > MAX_BYTES ? steps.size() : Math.min(from + stride, steps.size());
+            final SnapshotRecords records = SnapshotRecords.of(writer.machine);
+            if (null == records)
             {
                 steps.subList(from, to).forEach(step -> step.accept(writer));
             }
             else
             {
-                bytes += snapshot.length();
-                checkLoading(snapshot, follower.machine);
-                checkFreezing(snapshot, steps.subList(from, to));
+                bytes += records.length();
+                final Taken taken = new Taken(records, writer.machine.stateDigest());
+                checkLoading(taken, follower.machine);
+                abandonTasks(writer.machine);
+                checkFreezing(taken, writer, steps.subList(from, to));
             }
-            if (from == steps.size())
-            {
-                break;
-            }
-            from = to;
         }
+        while (from < steps.size());
         follower.replica.stop();
-        steps.clear();
-        // The tester's members restart now, and all three must have the same terms and indexes.
-        writer.restart();
     }
 
-    private void checkLoading(final SnapshotRecords snapshot, final StateMachine follower)
+    private void checkLoading(final Taken taken, final StateMachine follower)
     {
-        final String overOldState = differenceAfterLoading(snapshot, follower);
+        final String overOldState = taken.differenceAfterLoading(taken.records, follower);
         if (null == overOldState)
         {
             return;
         }
-        final MemberInMemory<M> empty = starter.get();
-        final String overNothing = differenceAfterLoading(snapshot, empty.machine);
-        empty.replica.stop();
+        final String overNothing = differenceInNewInstance(taken, taken.records);
         throw new AssertionError(null == overNothing ?
             "the state machine's loader keeps some of the state that it should replace: " + overOldState +
             ". A follower that is behind loads a snapshot while it runs, so clear all state in onLoadSnapshot" :
             "the snapshot leaves something out, or the state machine's loader does not restore it: " + overNothing);
     }
 
-    private String differenceAfterLoading(final SnapshotRecords snapshot, final StateMachine follower)
+    private String differenceInNewInstance(final Taken taken, final SnapshotRecords loaded)
     {
-        snapshot.loadInto(follower);
-        if (follower.stateDigest() != writer.machine.stateDigest())
-        {
-            return "the digest was " + writer.machine.stateDigest() + " when the snapshot was taken, and is " +
-                follower.stateDigest() + " after it was loaded";
-        }
-        final String difference = snapshot.differenceTo(SnapshotRecords.of(follower));
-        return null == difference ? null : "after loading, the state machine writes another snapshot (" + difference +
-            "). The cause can also be the order of a hash map";
+        final MemberInMemory<M> empty = starter.get();
+        final String difference = taken.differenceAfterLoading(loaded, empty.machine);
+        empty.replica.stop();
+        return difference;
     }
 
-    /** Applies steps while a task is open. The task must write the same as if it had run without a pause. */
-    private void checkFreezing(final SnapshotRecords expected, final List<Consumer<MemberInMemory<M>>> nextSteps)
+    /** What an abandoned task leaves behind shows in the next snapshot. */
+    private static void abandonTasks(final StateMachine machine)
+    {
+        new OpenSnapshot(machine).abandon();
+        final OpenSnapshot begun = new OpenSnapshot(machine);
+        begun.step();
+        begun.step();
+        begun.abandon();
+    }
+
+    /** Applies steps while a task is open. The task must write the same state as if it had run without a pause. */
+    private void checkFreezing(
+        final Taken taken, final MemberInMemory<M> writer, final List<Consumer<MemberInMemory<M>>> nextSteps)
     {
         final OpenSnapshot open = new OpenSnapshot(writer.machine);
         int done = 0;
@@ -110,14 +140,20 @@ final class SnapshotDrill<M extends StateMachine>
             nextSteps.get(done++).accept(writer);
             open.step();
         }
-        final String difference = expected.differenceTo(open.finish());
+        final SnapshotRecords records = open.finish();
+        String difference = taken.records.differenceTo(records);
+        if (null != difference && 0 != taken.digest)
+        {
+            // The order of the records may differ.
+            difference = differenceInNewInstance(taken, records);
+        }
         if (null != difference)
         {
             throw new AssertionError(0 == done ?
-                "two snapshots of the same state machine differ (" + difference + "). Their bytes must depend on the " +
-                "state alone" :
+                "after an abandoned snapshot, the state machine writes another one of the same state (" + difference +
+                "). Release the frozen state in SnapshotTask.close, and write nothing but the state" :
                 "the state machine returns true from isAppliedDuringSnapshot, but later commands change what its " +
-                "snapshot task writes (" + difference + "). Freeze the state in onTakeSnapshot, or return false");
+                "snapshot task writes (" + difference + "). Freeze the state in onTakeSnapshot until the task's close");
         }
         nextSteps.subList(done, nextSteps.size()).forEach(step -> step.accept(writer));
     }

@@ -38,6 +38,8 @@ final class SnapshotRecords
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[LOAD_OFFSET + record.length]);
             buffer.putBytes(LOAD_OFFSET, record);
             loader.onRecord(buffer, LOAD_OFFSET, record.length);
+            // A node uses the buffer again, so the loader must have copied the record.
+            buffer.setMemory(0, buffer.capacity(), (byte)0xA5);
         }
         loader.onEnd();
     }

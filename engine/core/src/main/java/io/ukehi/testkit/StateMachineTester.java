@@ -272,7 +272,7 @@ public final class StateMachineTester<M extends StateMachine>
      * <p>
      * Before that, the tester repeats the steps since the last restart on further instances, to test their snapshots.
      * Its writer refuses each record once, commands arrive while a task is open if the state machine allows that, and
-     * one instance loads each snapshot over its older state. Two snapshots of the same state must have the same bytes.
+     * one instance loads each snapshot over its older state.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */
@@ -321,13 +321,14 @@ public final class StateMachineTester<M extends StateMachine>
         {
             Thread.onSpinWait();
         }
-        final String difference =
-            null == first ? null : first.differenceTo(SnapshotRecords.of(members.getLast().machine));
+        // Members compare the bytes of their snapshots only if they have no digest.
+        final M other = 0 == machine().stateDigest() ? members.getLast().machine : machine();
+        final String difference = null == first ? null : first.differenceTo(SnapshotRecords.of(other));
         if (null != difference)
         {
-            throw new AssertionError("two state machines got the same commands, but their snapshots differ (" +
-                difference + "), and members stop when theirs do. Look for a clock, randomness, the order of a hash " +
-                "map, or a query that changes the state");
+            throw new AssertionError("two snapshots after the same commands differ (" + difference + "), but their " +
+                "bytes must depend on the state alone. Look for a clock, randomness, the order of a hash map, or a " +
+                "query that changes the state");
         }
     }
 

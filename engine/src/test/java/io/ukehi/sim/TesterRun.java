@@ -1,0 +1,54 @@
+package io.ukehi.sim;
+
+import io.ukehi.statemachine.QueryFailedException;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.testkit.StateMachineTester;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Runs a user's state machine in the {@link StateMachineTester}. The simulator sees only the effect of a mistake in a
+ * snapshot, which can look like damaged storage. The tester injects no faults, so it can name the cause.
+ */
+final class TesterRun
+{
+    private static final int RESTARTS = 3;
+    private static final int COMMANDS = 32;
+
+    private TesterRun()
+    {
+    }
+
+    /** Returns the mistake that the tester finds with random commands, or null. */
+    static Throwable mistakeOf(final SimApplication application, final long seed)
+    {
+        final SplittableRandom random = new SplittableRandom(seed);
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[SimApplication.MAX_LENGTH]);
+        try
+        {
+            final StateMachineTester<StateMachine> tester = new StateMachineTester<>(application::newStateMachine);
+            for (int i = 1; i <= RESTARTS * COMMANDS; i++)
+            {
+                tester.apply(Arrays.copyOf(buffer.byteArray(), application.encodeCommand(random, buffer, 0)));
+                final int length = application.encodeQuery(random, buffer, 0);
+                if (SimApplication.NO_QUERIES != length)
+                {
+                    tester.query(Arrays.copyOf(buffer.byteArray(), length));
+                }
+                if (0 == i % COMMANDS)
+                {
+                    tester.advance(Duration.ofMillis(100));
+                    tester.restart();
+                }
+            }
+            return null;
+        }
+        catch (final AssertionError | StateMachineException | QueryFailedException mistake)
+        {
+            return mistake;
+        }
+    }
+}
