@@ -228,8 +228,8 @@ final class Explanations
     /** Why keys and names have to wait; empty if they do not. */
     private static String pending(final ClientCore core)
     {
-        return Availability.PENDING != core.keysAndNames() ? "" : " request keys and named senders wait until the " +
-            "leader has heard every member once: start or remove the members that are missing.";
+        return Availability.PENDING != core.keysAndNames() ? "" : " request keys and named senders wait until all " +
+            "members have once been running together: start or remove the members that are missing.";
     }
 
     /** What is known of each member, one line each. */

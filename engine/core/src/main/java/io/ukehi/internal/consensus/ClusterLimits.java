@@ -64,7 +64,7 @@ final class ClusterLimits
     }
 
     /** The configuration with the limits that the leader writes. */
-    Configuration withLimits(final Configuration current)
+    Configuration withLimits(final Configuration current, final long nowNs)
     {
         final Configuration limited = current.withStateLimit(
             limit(current, current.stateLimit(), config.stateCapacity, peer -> peer.stateCapacity));
@@ -72,15 +72,21 @@ final class ClusterLimits
         {
             return limited;
         }
-        return limited.withKeys(keys(current)).withHeapLimits(
+        return limited.withKeys(keys(current, nowNs)).withHeapLimits(
             (int)limit(current, current.timerLimit(), config.timerCapacity, peer -> peer.timerCapacity),
             limit(current, current.replyLimit(), config.replyCapacity, peer -> peer.replyCapacity));
     }
 
-    private KeyTerms keys(final Configuration current)
+    /**
+     * The first terms wait for all members, as a new state machine version does. A key would otherwise keep the
+     * refusal of a command that needs the version of the same upgrade.
+     */
+    private KeyTerms keys(final Configuration current, final long nowNs)
     {
         final KeyTerms inForce = current.keys();
-        return hasMemberWithoutKeys() ? inForce : new KeyTerms(
+        final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
+            .anyMatch(id -> id != config.nodeId && !peers.isPresent(peers.of(id), nowNs));
+        return mustWait || hasMemberWithoutKeys() ? inForce : new KeyTerms(
             limit(current, inForce.limit(), config.keys.limit(), peer -> peer.keyCapacity),
             limit(current, inForce.retentionNs(), config.keys.retentionNs(), peer -> peer.keyRetentionNs));
     }

@@ -171,7 +171,7 @@ final class ConfigurationChange
         {
             CoverageMark.RULES_RAISED.hit();
         }
-        return state.clusterLimits.withLimits(of.withRulesVersion(rulesVersion));
+        return state.clusterLimits.withLimits(of.withRulesVersion(rulesVersion), state.nowNs());
     }
 
     /** Whether all members are known to be of a version whose clusters have an identity. */

@@ -21,8 +21,7 @@ final class KeyIndex
 {
     static final long NONE = -1;
     /** A rebuilt shard has so many slots for each key. */
-    private static final int SLOTS_PER_KEY = 3;
-    static final int BYTES_PER_KEY = SLOTS_PER_KEY * Long.BYTES;
+    private static final int SLOTS_PER_KEY = KeyTable.INDEX_BYTES_PER_KEY / Long.BYTES;
 
     private static final int SHARD_BITS = 10;
     private static final int SHARDS = 1 << SHARD_BITS;

@@ -27,6 +27,8 @@ final class KeyTable
 {
     static final long NONE = KeyIndex.NONE;
     static final int HEADER_LENGTH = 40;
+    /** A key counts with these bytes for the index. They decide when the table is full, so they must never change. */
+    static final int INDEX_BYTES_PER_KEY = 24;
 
     private static final int TOKEN_OFFSET = 8;
     private static final int TIME_OFFSET = 16;
@@ -69,7 +71,7 @@ final class KeyTable
     /** Bytes that count against the limit: the same on every member. */
     long usedBytes()
     {
-        return end - oldest + count * KeyIndex.BYTES_PER_KEY;
+        return end - oldest + count * INDEX_BYTES_PER_KEY;
     }
 
     long digest()

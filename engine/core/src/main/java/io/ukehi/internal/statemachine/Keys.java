@@ -64,7 +64,11 @@ public final class Keys
 
     KeyTable table()
     {
-        table = null == table ? new KeyTable(seed) : table;
+        if (null == table)
+        {
+            table = new KeyTable(seed);
+            table.bytes.keepAtMost(terms.limit());
+        }
         return table;
     }
 
@@ -78,6 +82,10 @@ public final class Keys
     void agree(final KeyTerms agreed)
     {
         terms = agreed.areSet() ? agreed : terms;
+        if (null != table)
+        {
+            table.bytes.keepAtMost(terms.limit());
+        }
     }
 
     /**
@@ -166,7 +174,7 @@ public final class Keys
     /** Bytes of the keys in a snapshot. */
     public long encodedLength()
     {
-        return usedBytes() - count() * KeyIndex.BYTES_PER_KEY;
+        return usedBytes() - count() * KeyTable.INDEX_BYTES_PER_KEY;
     }
 
     /** From so many used bytes on, commands with new keys are refused. */

@@ -28,6 +28,7 @@ final class PagedQueue
     private long firstPage;
     private long endPage;
     private long end;
+    private long keptPages;
     /** A copy of the ring, of which the pages with the numbers in this range are held. */
     private UnsafeBuffer[] held;
     private long firstHeldPage;
@@ -75,6 +76,21 @@ final class PagedQueue
         pages[(int)endPage++ & pages.length - 1] = page;
     }
 
+    /** Sets the bytes up to which the queue keeps pages that it does not use, counting those that it uses. */
+    void keepAtMost(final long bytes)
+    {
+        keptPages = 1 + (bytes >>> PAGE_BITS);
+        freeExcess();
+    }
+
+    private void freeExcess()
+    {
+        while (!spares.isEmpty() && endPage - firstPage + spares.size() > keptPages)
+        {
+            memory.free(spares.pop());
+        }
+    }
+
     /** Gives up the pages that end at or before a position. */
     void releaseBefore(final long position)
     {
@@ -87,6 +103,7 @@ final class PagedQueue
             }
             pages[slot] = null;
         }
+        freeExcess();
     }
 
     /** Holds all present pages. No pages may be held yet. */
@@ -114,6 +131,7 @@ final class PagedQueue
                 spares.push(held[(int)firstHeldPage & held.length - 1]);
             }
         }
+        freeExcess();
     }
 
     /** Drops all bytes, and frees all memory. */

@@ -1,12 +1,14 @@
 package io.ukehi.internal.consensus;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
+import io.ukehi.internal.raft.KeyTerms;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** What the members agree on: node 1 leads three. */
 class ClusterLimitsTest
@@ -172,6 +174,36 @@ class ClusterLimitsTest
         introduceProgram(3, 1, 9);
         agree();
         assertEquals(4, solo.raft.configuration().rulesVersion());
+    }
+
+    private void introduceKeys(final int fromId, final long keyCapacity)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.timerCapacity = 50;
+        introduction.replyCapacity = 5000;
+        introduction.keyCapacity = keyCapacity;
+        introduction.keyRetentionNs = 1000;
+        introduction.rulesVersion = 0 == keyCapacity ? 1 : 2;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    @Test
+    void shouldTakeKeysNoEarlierThanTheVersionOfTheSameUpgrade()
+    {
+        solo.config.rulesVersion = 2;
+        solo.config.keys = new KeyTerms(1 << 20, 1000);
+        leadWithHeap(50, 5000);
+        introduceKeys(2, 0);
+        introduceKeys(3, 1 << 20);
+        solo.listen(TimeUnit.MINUTES.toNanos(1)).lead();
+        introduceKeys(2, 1 << 20);
+        agree();
+        assertEquals(KeyTerms.NONE, solo.raft.configuration().keys(), "member 3 is down");
+
+        introduceKeys(3, 1 << 20);
+        agree();
+        assertEquals(solo.config.keys, solo.raft.configuration().keys());
+        assertEquals(2, solo.raft.configuration().rulesVersion());
     }
 
     @Test

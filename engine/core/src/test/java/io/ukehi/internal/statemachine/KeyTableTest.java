@@ -143,6 +143,25 @@ class KeyTableTest
     }
 
     @Test
+    void shouldGiveMemoryBackWhenTheLimitIsLowered()
+    {
+        final byte[] reply = new byte[1000];
+        keys.agree(new KeyTerms(1L << 30, 1));
+        IntStream.range(0, 20_000).forEach(i -> add("key " + i, NO_OWNER, reply));
+        keys.agree(new KeyTerms(1 << 20, 1));
+        IntStream.range(0, 20_000).forEach(i -> dropOldest());
+        assertTrue(keys.memoryBytes() <= Keys.memoryLength(1 << 20, reply.length), keys.memoryBytes() + " bytes");
+    }
+
+    /** Members of two releases would otherwise disagree on whether the table is full. */
+    @Test
+    void shouldCountAKeyAsEveryReleaseDoes()
+    {
+        add("sixteen bytes ..", OWNERS.get(0), new byte[8]);
+        assertEquals(64 + 32, keys.usedBytes());
+    }
+
+    @Test
     void shouldKeepTheKeysOfCertificatesApartAndShareThoseOfPlainClients()
     {
         add("k", OWNERS.get(0), NO_OWNER);
