@@ -136,6 +136,9 @@
                         <argLine>${jvm.opens} --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
                             -Daeron.counters.buffer.length=1m ${test.jit} ${test.jvm.args}</argLine>
                         <trimStackTrace>false</trimStackTrace>
+                        <systemPropertyVariables>
+                            <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/src/build/test-logging.properties</java.util.logging.config.file>
+                        </systemPropertyVariables>
                     </configuration>
                 </plugin>
                 <plugin>

@@ -10,15 +10,15 @@
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId></dependency>
-        <!-- For /metrics of the HTTP endpoint. Three jars of 250 kB together, without dependencies of their own. -->
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
 
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId><scope>test</scope></dependency>
+        <!-- The tests compare the text of /metrics with what these write. -->
+        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><scope>test</scope></dependency>
     </dependencies>
 
     <build>

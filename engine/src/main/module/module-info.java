@@ -5,9 +5,6 @@ module io.ukehi
     requires transitive io.ukehi.codecs;
     requires transitive org.agrona;
     requires io.aeron.driver;
-    requires io.prometheus.metrics.config;
-    requires io.prometheus.metrics.model;
-    requires io.prometheus.writer.text;
     requires java.management;
     requires jdk.httpserver;
     requires jdk.management;
@@ -24,6 +21,7 @@ module io.ukehi
     exports io.ukehi.fencing;
     exports io.ukehi.kv;
     exports io.ukehi.log;
+    exports io.ukehi.metrics;
     exports io.ukehi.node;
     exports io.ukehi.once;
     exports io.ukehi.partition;

@@ -60,7 +60,7 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect");
+        "internal.inspect", "metrics");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -119,8 +119,9 @@ class ArchitectureTest
             "internal.statemachine internal.thread internal.timing codecs', 'agrona aeron'",
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
             "internal.statemachine internal.replica internal.transport internal.timing codecs.client', 'agrona'",
-        "internal.http,         'codecs.client internal.tcp internal.timing', 'httpserver prometheus'",
-        "node,                  'fencing log raft statemachine client internal codecs', 'agrona aeron'",
+        "internal.http,         'metrics codecs.client internal.tcp internal.timing', 'httpserver'",
+        "metrics,               '', ''",
+        "node,                  'fencing log metrics raft statemachine client internal codecs', 'agrona aeron'",
         "internal.table,        'statemachine', 'agrona'",
         "table,                 'statemachine internal.table', 'agrona'",
         "kv,                    'statemachine client once push raft codecs.client internal.table', 'agrona'",
@@ -154,10 +155,6 @@ class ArchitectureTest
         if (libraries.contains("httpserver"))
         {
             packages.add("com.sun.net.httpserver..");
-        }
-        if (libraries.contains("prometheus"))
-        {
-            packages.add("io.prometheus..");
         }
         if (libraries.contains("tls"))
         {

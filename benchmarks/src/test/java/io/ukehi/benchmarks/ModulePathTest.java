@@ -1,14 +1,7 @@
 package io.ukehi.benchmarks;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.prometheus.metrics.config.EscapingScheme;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.UkehiNode;
@@ -31,6 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * An application that is a module: it names the module {@code io.ukehi} alone, and sees the API alone. The test is here
@@ -79,8 +76,7 @@ class ModulePathTest
     {
         final List<String> places = new ArrayList<>();
         for (final Class<?> type : List.of(
-            UkehiNode.class, NodeRole.class, DirectBuffer.class, Aeron.class, MediaDriver.class,
-            EscapingScheme.class, MetricSnapshot.class, PrometheusTextFormatWriter.class))
+            UkehiNode.class, NodeRole.class, DirectBuffer.class, Aeron.class, MediaDriver.class))
         {
             places.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
         }
@@ -143,7 +139,8 @@ class ModulePathTest
             "--add-opens=java.base/jdk.internal.misc=org.agrona", "-Xmx256m",
             "--module-path", modulePath() + File.pathSeparator + directory.resolve("stock"),
             "--module", "stock/io.ukehi.example.Main", Integer.toString(ports[0]), Integer.toString(ports[1]))
-            .directory(directory.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+            .directory(directory.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT)
+            .redirectOutput(output.toFile()).start();
         try
         {
             assertTrue(process.waitFor(100, TimeUnit.SECONDS), () -> "it runs on, and has said " + read(output));

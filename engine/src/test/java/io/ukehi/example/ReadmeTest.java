@@ -57,11 +57,14 @@ class ReadmeTest
         {
             command.add(argument.startsWith("'engine") ? System.getProperty("java.class.path") : argument);
         }
-        final Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true)
-            .start();
+        final Path log = directory.resolve("log");
+        final Process process =
+            new ProcessBuilder(command).directory(directory.toFile()).redirectError(log.toFile()).start();
         try
         {
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            // The node logs its events to the standard error.
+            return 0 == process.waitFor() ? output : output + Files.readString(log);
         }
         finally
         {

@@ -1,11 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.storage.FileStorage;
@@ -30,12 +24,19 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NodeContextTest
 {
@@ -265,8 +266,33 @@ class NodeContextTest
     {
         file.put("ukehi.sesion.limit", "10");
         file.put("colour", "red");
-        assertEquals(List.of("colour: there is no such setting", "ukehi.sesion.limit: there is no such setting"),
-            problems(good()));
+        assertEquals(List.of("colour: there is no such setting",
+            "ukehi.sesion.limit: there is no such setting; the nearest is ukehi.session.limit"), problems(good()));
+    }
+
+    @Test
+    void shouldTakeSettingsFromAMapAndLeaveOtherKeysAlone()
+    {
+        final NodeContext context = NodeContext.from(Map.of(
+            "ukehi.member.id", 2, "ukehi.members", List.of("1=a:1:2", "2=b:1:2"), "ukehi.keys.retention", "24h",
+            "ukehi.session.timeout", Duration.ofMillis(2500), "server.port", 80, "ukehi.client.endpoints", "1=a:2"));
+        context.stateMachine(new KvStateMachine()).conclude();
+        assertEquals("1=a:1:2,2=b:1:2", context.members());
+        assertEquals(2, context.memberId());
+        assertEquals(2_500_000_000L, context.sessionTimeoutNs());
+        assertEquals(TimeUnit.DAYS.toNanos(1), context.keysRetentionNs());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ukehi.witnes.required, ukehi.witness.required", "ukehi.memberId, ukehi.member.id",
+        "ukehi.data.directory, ukehi.data.dir", "ukehi.election.timeout.mn, ukehi.election.timeout.min"})
+    void shouldRefuseAnUnknownKeyWithTheNearestName(final String key, final String nearest)
+    {
+        final Properties defaults = new Properties();
+        defaults.setProperty(key, "1");
+        assertEquals(List.of(key + ": there is no such setting; the nearest is " + nearest),
+            problems(NodeContext.from(new Properties(defaults)).alone().stateMachine(new KvStateMachine())));
     }
 
     @Test
@@ -352,7 +378,7 @@ class NodeContextTest
         {
             if (Modifier.isPublic(method.getModifiers()) && 1 == method.getParameterCount() &&
                 NodeContext.class == method.getReturnType() && !Modifier.isStatic(method.getModifiers()) &&
-                !"idle".equals(method.getName()) &&
+                !Set.of("idle", "listener").contains(method.getName()) &&
                 !Set.of(Duration.class, Path.class).contains(method.getParameterTypes()[0]))
             {
                 setters.add(method.getName());
@@ -360,7 +386,7 @@ class NodeContextTest
             }
         }
         // What only a program can give: its own objects, and its own thread.
-        setters.removeAll(List.of("stateMachine", "commandListener", "errorHandler", "useAgentInvoker"));
+        setters.removeAll(List.of("stateMachine", "commandListener", "errorHandler", "logger", "useAgentInvoker"));
         final Map<String, String> properties = propertiesBySetter();
         assertEquals(setters, properties.keySet());
         for (final Map.Entry<String, String> entry : properties.entrySet())

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
@@ -59,13 +61,15 @@ public final class ClientContext
 
     /** Each constant of a setting adds itself to this list. */
     static final SettingList ALL = new SettingList();
+    private static final Set<String> REPORTED_PROPERTIES = ConcurrentHashMap.newKeySet();
 
     public static final String ENDPOINTS_PROP_NAME = "ukehi.client.endpoints";
     static final Setting<String> ENDPOINTS = ALL.text(ENDPOINTS_PROP_NAME, "");
 
     /**
      * Sets the client ports of the members: {@code 1=host:port,2=host:port}. Instead of an address, write {@code ipc}
-     * for a member on the same media driver, or {@code aeron:...} for a channel with its own settings.
+     * for a member on the same media driver, or {@code aeron:...} for a channel with its own settings. The members' own
+     * list, with {@code 1=host:peerPort:clientPort}, works too.
      */
     public ClientContext endpoints(final String value)
     {
@@ -466,6 +470,40 @@ public final class ClientContext
         settings = new Settings(ALL, environment);
     }
 
+    /**
+     * Takes settings from a map or from {@link java.util.Properties}, and the rest from system properties and the
+     * environment. {@link #conclude()} later refuses wrong values, and unknown keys that begin like those of a client.
+     * Other keys are ignored.
+     *
+     * @param values by the names of their properties, such as {@code ukehi.client.endpoints}. A value is a text, a
+     *               number, a {@link Duration}, or a collection for a list.
+     */
+    public static ClientContext from(final Map<?, ?> values)
+    {
+        final ClientContext context = new ClientContext();
+        context.settings.setAll(values);
+        return context;
+    }
+
+    /** The names of all settings of a client, for a program that looks them up in a configuration of its own. */
+    public static List<String> settingNames()
+    {
+        return ALL.names();
+    }
+
+    /** Only a warning, because released programs may have properties of their own that begin like ours. */
+    private static void reportUnknownProperties()
+    {
+        for (final String name : ALL.unknownProperties())
+        {
+            if (REPORTED_PROPERTIES.add(name))
+            {
+                System.getLogger(ClientContext.class.getPackageName())
+                    .log(System.Logger.Level.WARNING, ALL.describeUnknownProperty(name));
+            }
+        }
+    }
+
     private <T> ClientContext set(final Setting<T> setting, final T value)
     {
         settings.set(setting, value);
@@ -491,6 +529,7 @@ public final class ClientContext
      */
     public ClientContext conclude()
     {
+        reportUnknownProperties();
         final List<String> problems = settings.problems();
         final List<String> wrong = new ArrayList<>();
         members = ClientEndpoint.parse(Objects.toString(endpoints(), ""), streamGroup(), wrong);

@@ -1,19 +1,20 @@
 package io.ukehi.client;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.client.ClientEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClientContextTest
 {
@@ -186,5 +187,26 @@ class ClientContextTest
     {
         assertProblem(context().endpoints("1=ipc").embeddedDriver(true), ClientContext.EMBEDDED_DRIVER_PROP_NAME);
         context().endpoints("1=ipc").embeddedDriver(true).aeronDirectoryName("/dev/shm/known").conclude();
+    }
+
+    @Test
+    void shouldTakeTheListOfMembersAsEndpoints()
+    {
+        final List<String> problems = new ArrayList<>();
+        assertEquals("[1=a:9101, 2=[::1]:9102, 3=[::1]:9103]",
+            ClientEndpoint.parse("1=a:9001:9101,2=[::1]:9002:9102,3=[::1]:9103", 0, problems).toString());
+        assertEquals(List.of(), problems);
+    }
+
+    @Test
+    void shouldRefuseAnUnknownKeyOfAClientInAMap()
+    {
+        final ClientContext given = ClientContext.from(Map.of(
+            "ukehi.client.endpoints", List.of("1=a:1", "2=b:1"), "ukehi.client.mesage.timeout", "1s", "ukehi.x", 1));
+        assertEquals("1=a:1,2=b:1", given.endpoints());
+        assertEquals(
+            List.of("ukehi.client.mesage.timeout: there is no such setting; the nearest is " +
+                ClientContext.MESSAGE_TIMEOUT_PROP_NAME),
+            assertThrows(ClientConfigurationException.class, given::conclude).problems());
     }
 }

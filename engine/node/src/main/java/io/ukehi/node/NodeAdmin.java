@@ -3,8 +3,6 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.events.EventHistory;
-import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
 import io.ukehi.internal.replica.Replica;
@@ -39,7 +37,7 @@ final class NodeAdmin
     private final Raft raft;
     private final MemberLinks links;
     private final MemberChanges changes;
-    private final EventHistory events;
+    private final NodeEvents events;
     private final NanoClock clock;
     private final LearnerDelay learners = new LearnerDelay();
     private long learnerDelayNs;
@@ -52,7 +50,7 @@ final class NodeAdmin
         final Replica replica,
         final MemberLinks links,
         final long timeoutNs,
-        final EventHistory events,
+        final NodeEvents events,
         final NanoClock clock)
     {
         this.nodeId = nodeId;
@@ -80,7 +78,7 @@ final class NodeAdmin
         if (AdminOperation.LIST_MEMBERS != operation && !(changes.isBusy() && request.equals(lastRequest)))
         {
             lastRequest = request;
-            events.add(EventLine.Level.INFO, request);
+            events.info(request);
         }
         if (replica.isRecovering())
         {

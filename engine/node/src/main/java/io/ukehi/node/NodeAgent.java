@@ -62,6 +62,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private final EmbeddedRequests requests;
     final NodeReplica member;
     private final ReplicaEvents events;
+    private final NodeEvents nodeEvents;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
     /** Short tasks of other threads. */
@@ -107,6 +108,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.isTakingTurns = isTakingTurns;
         this.onBusy = onBusy;
         events = member.events;
+        nodeEvents = parts.events;
         replica = member.replica;
         admin = member.admin;
         driver = parts.driver;
@@ -253,6 +255,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private int report()
     {
         updateCounters();
+        nodeEvents.onSnapshotIndex(replica.snapshotIndex());
         runTasks();
         return 0;
     }
@@ -468,6 +471,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         closePart(aeron::closeLinks);
         counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
         closePart(counters::close);
+        nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM), failure);
     }
 
     private void closePart(final Runnable part)

@@ -11,6 +11,7 @@ import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
+import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
@@ -42,10 +43,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.Strings;
@@ -1303,11 +1304,13 @@ public final class NodeContext
     /** See {@link StorageAccess}. */
     UnaryOperator<Storage> storageWrapper = UnaryOperator.identity();
     private final Settings settings;
-    private final Set<String> unknownNames = new TreeSet<>();
     private List<NodeAddress> addresses = List.of();
     private StateMachine stateMachine;
     private CommandListener commandListener = (correlationId, outcome, index, token, reply, offset, length) -> {};
-    private ErrorHandler errorHandler = new ErrorPrinter(() -> System.err, System::nanoTime);
+    private final ErrorHandler defaultErrorHandler = new ErrorPrinter(() -> System.err, System::nanoTime);
+    private ErrorHandler errorHandler = defaultErrorHandler;
+    private final List<NodeListener> listeners = new ArrayList<>();
+    private System.Logger logger;
     private SettingsFile settingsFile;
     /** Whether the media driver's directory is the default one, which belongs to this member alone. */
     private boolean isAeronDirectoryOwn;
@@ -1339,6 +1342,46 @@ public final class NodeContext
         return context;
     }
 
+    /**
+     * Takes settings from a map or from {@link Properties}, and the rest from system properties and the environment.
+     * {@link #conclude()} later refuses wrong values, and unknown keys that begin with {@code ukehi} and a dot.
+     * Other keys are ignored, and so are those for {@link io.ukehi.client.ClientContext#from}.
+     *
+     * @param values by the names of their properties, such as {@code ukehi.member.id}. A value is a text as in a file
+     *               of settings, a number, a {@link Duration}, a {@link Path}, or a collection for a list.
+     */
+    public static NodeContext from(final Map<?, ?> values)
+    {
+        final NodeContext context = new NodeContext();
+        context.settings.setAll(values);
+        return context;
+    }
+
+    /** The names of all settings of a node, for a program that looks them up in a configuration of its own. */
+    public static List<String> settingNames()
+    {
+        return ALL.names();
+    }
+
+    /**
+     * For tests: a value for {@link #members(String)} with the ids from 1 on, on {@code localhost}. Its UDP ports are
+     * free now, and lie below those that the system hands out, so a member that restarts finds them free again.
+     *
+     * @param count of members, 1 to 7.
+     * @throws IllegalArgumentException     if the count is out of that range.
+     * @throws java.io.UncheckedIOException if there are no free ports.
+     */
+    public static String membersOnFreePorts(final int count)
+    {
+        if (count < 1 || count > MAX_MEMBERS)
+        {
+            throw new IllegalArgumentException("a cluster has 1 to " + MAX_MEMBERS + " members, not " + count);
+        }
+        final int[] ports = FreePorts.pick(2 * count);
+        return IntStream.range(0, count).mapToObj(i -> (i + 1) + "=localhost:" + ports[2 * i] + ":" + ports[2 * i + 1])
+            .collect(Collectors.joining(","));
+    }
+
     static NodeContext of(final Properties properties, final Map<String, String> environment)
     {
         final Map<String, String> values = new HashMap<>();
@@ -1346,8 +1389,7 @@ public final class NodeContext
             Settings.environmentName(name.toString()), value.toString()));
         values.putAll(environment);
         final NodeContext context = new NodeContext(values);
-        properties.keySet().forEach(name -> context.unknownNames.add(name.toString()));
-        ALL.forEach(setting -> context.unknownNames.remove(setting.property()));
+        context.settings.checkNames(properties.keySet().stream().map(Object::toString).toList());
         return context;
     }
 
@@ -1369,7 +1411,6 @@ public final class NodeContext
             throw new IllegalStateException("this context is concluded already: create a new one for each node");
         }
         final List<String> problems = settings.problems();
-        unknownNames.forEach(name -> problems.add(name + ": there is no such setting"));
         concludeStorage(problems);
         concludeReplication(problems);
         concludeDriver(problems);
@@ -1651,7 +1692,7 @@ public final class NodeContext
 
     /**
      * The handler that receives all errors, including one that stops the node. Any thread of the node may call it. By
-     * default errors are printed.
+     * default the node passes errors to its {@link #logger()} instead.
      */
     public NodeContext errorHandler(final ErrorHandler handler)
     {
@@ -1662,6 +1703,40 @@ public final class NodeContext
     public ErrorHandler errorHandler()
     {
         return errorHandler;
+    }
+
+    boolean hasOwnErrorHandler()
+    {
+        return defaultErrorHandler != errorHandler;
+    }
+
+    /** Adds a listener for changes of role and members, snapshots and failure. A node may have several. */
+    public NodeContext listener(final NodeListener listener)
+    {
+        listeners.add(Objects.requireNonNull(listener, "listener"));
+        return this;
+    }
+
+    /** The listeners that were added. */
+    public List<NodeListener> listeners()
+    {
+        return List.copyOf(listeners);
+    }
+
+    /**
+     * The logger for the node's events, and for its warnings and errors unless the program has set an
+     * {@link #errorHandler(ErrorHandler)}. It runs on a thread of its own. By default, and for null, it is the system's
+     * logger with the name of this package.
+     */
+    public NodeContext logger(final System.Logger value)
+    {
+        logger = value;
+        return this;
+    }
+
+    public System.Logger logger()
+    {
+        return null == logger ? System.getLogger(NodeContext.class.getPackageName()) : logger;
     }
 
     /** The group whose streams the node uses. A node with ports of its own uses those of group 0. */

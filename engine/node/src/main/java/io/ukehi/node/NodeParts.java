@@ -10,8 +10,6 @@ import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.aeron.OwnHost;
 import io.ukehi.internal.aeron.SharedDriver;
 import io.ukehi.internal.events.ErrorLog;
-import io.ukehi.internal.events.EventHistory;
-import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
@@ -69,7 +67,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     final NanoClock clock = SystemNanoClock.INSTANCE;
     final NodeCounters counters = new NodeCounters();
     private final Sleeper sleeper = new Sleeper();
-    final EventHistory events = new EventHistory();
+    final NodeEvents events;
     final ErrorLog errors;
     final DropCounters drops = new DropCounters();
     final EmbeddedCommands commands;
@@ -102,11 +100,8 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.context = context;
         this.layout = context.layout();
         this.shared = shared;
-        this.errors = new ErrorLog(error ->
-        {
-            events.add(EventLine.Level.ERROR, EventLine.describe(error));
-            context.errorHandler().onError(error);
-        });
+        this.events = new NodeEvents(context, clock);
+        this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
         this.driver = new NodeDriver(
             context.driverSettings(), context.peersContext().lengthPerPeer(), shared, context.groupId(),
@@ -119,6 +114,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.requests = new EmbeddedRequests(commands.sessionId());
         this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
+        events.start();
     }
 
     /** The media driver may have got another directory than that in the settings. */
@@ -219,11 +215,12 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         helpers.start(agent.roleName(), new CommandWatch(
             "member " + context.memberId(), agent, this::runner, context.electionTimeoutMinNs(), clock,
             (text, index) -> errors.onError(new SlowCommandException(text, index))));
-        events.add(EventLine.Level.INFO, layout.text());
+        events.info(layout.text());
         if (0 == context.streamGroup())
         {
             context.budgetWarnings().forEach(
-                warning -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + warning)));
+                warning -> events.warn(new IllegalStateException("member " + context.memberId() + " " + warning)));
+            reportUnknownProperties();
         }
         if (context.useAgentInvoker())
         {
@@ -235,6 +232,26 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             agentRunner = new AgentRunner(dutyCycleIdle(), errors, null, agent);
             agentThread = new NodeThread(agentRunner, agent.roleName());
             agentThread.start();
+        }
+    }
+
+    /**
+     * The node starts all the same, because released programs may have properties of their own that begin like ours.
+     * For that reason the program's error handler gets only names that look like a slip.
+     */
+    private void reportUnknownProperties()
+    {
+        for (final String name : NodeContext.ALL.unknownProperties())
+        {
+            final String problem = NodeContext.ALL.describeUnknownProperty(name);
+            if (NodeContext.ALL.isMisspelt(name))
+            {
+                events.warn(new IllegalStateException(problem));
+            }
+            else
+            {
+                events.warn(problem);
+            }
         }
     }
 
@@ -284,6 +301,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     public void close()
     {
         shutdown.close();
+        events.close();
     }
 
     @Override

@@ -64,6 +64,7 @@ final class NodeReplica
             memberId, replica, links, CHANGE_TIMEOUT_FACTOR * context.electionTimeoutMaxNs(), parts.events,
             parts.clock);
         configuration = raft.configuration();
+        parts.events.onConfiguration(configuration);
     }
 
     private void onPeerMessage(final DirectBuffer buffer, final int offset, final int length, final Header header)

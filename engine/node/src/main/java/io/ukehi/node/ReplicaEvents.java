@@ -1,10 +1,11 @@
 package io.ukehi.node;
 
+import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.client.Codes;
+import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.events.ErrorLog;
-import io.ukehi.internal.events.EventHistory;
-import io.ukehi.internal.events.EventLine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
@@ -13,6 +14,7 @@ import io.ukehi.internal.service.ClientReplies;
 import io.ukehi.internal.service.ClientService;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.log.StorageException;
+import io.ukehi.raft.MemberState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import org.agrona.DirectBuffer;
@@ -30,7 +32,7 @@ final class ReplicaEvents extends ClientReplies
     private final ErrorLog errors;
     private final EmbeddedCommands commands;
     private final EmbeddedRequests requests;
-    private final EventHistory events;
+    private final NodeEvents events;
     private final LimitedReports failedQueries;
     private final LimitedReports skippedEntries;
     final RefusedMessages refusals;
@@ -67,7 +69,8 @@ final class ReplicaEvents extends ClientReplies
     @Override
     public void onRecovered()
     {
-        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
+        final Raft raft = replica().raft();
+        showRole(raft.term(), raft.leaderId());
         super.onRecovered();
     }
 
@@ -75,25 +78,25 @@ final class ReplicaEvents extends ClientReplies
     public void onRoleChange(final Role newRole, final long term, final int leaderId)
     {
         hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
-        counters.set(NodeCounters.Kind.ROLE, ClientService.roleOf(replica().raft()).value());
+        showRole(term, leaderId);
+        super.onRoleChange(newRole, term, leaderId);
+    }
+
+    private void showRole(final long term, final int leaderId)
+    {
+        final NodeRole role = ClientService.roleOf(replica().raft());
+        counters.set(NodeCounters.Kind.ROLE, role.value());
         counters.set(NodeCounters.Kind.TERM, term);
         counters.set(NodeCounters.Kind.LEADER_ID, leaderId);
-        super.onRoleChange(newRole, term, leaderId);
-        events.add(EventLine.Level.INFO, switch (newRole)
-        {
-            case LEADER -> "leads in term " + term;
-            case CANDIDATE -> "stands for election in term " + term;
-            case PRE_CANDIDATE -> "hears no leader";
-            case FOLLOWER -> RaftListener.NO_LEADER == leaderId ?
-                "waits for a leader in term " + term : "follows member " + leaderId + " in term " + term;
-        });
+        events.onRole(Codes.as(MemberState.class, role), term, leaderId);
     }
 
     @Override
     public void onConfiguration(final Configuration newConfiguration, final long index)
     {
-        events.add(EventLine.Level.INFO, "the voters are " + newConfiguration + " by entry " + index);
+        events.info("the voters are " + newConfiguration + " by entry " + index);
         owner.onConfiguration(newConfiguration, index);
+        events.onConfiguration(newConfiguration);
     }
 
     @Override
@@ -139,7 +142,7 @@ final class ReplicaEvents extends ClientReplies
     public void onRepaired(final long index, final int fromId)
     {
         repairCount++;
-        events.add(EventLine.Level.INFO, "a damaged entry was repaired from member " + fromId);
+        events.info("a damaged entry was repaired from member " + fromId);
     }
 
     @Override

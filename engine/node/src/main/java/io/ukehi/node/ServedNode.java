@@ -18,6 +18,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.timing.LatencyHistogram;
+import io.ukehi.metrics.Metric;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A node as its HTTP endpoint shows it. It reads counters, and asks the duty cycle for values of one moment. Any thread
- * may use it.
+ * A node as its HTTP endpoint and its program see it. It reads counters, and asks the duty cycle for values of one
+ * moment. Any thread may use it.
  */
 final class ServedNode implements ServedMember
 {
@@ -136,7 +137,7 @@ final class ServedNode implements ServedMember
             final HttpEndpoint endpoint = new HttpEndpoint(
                 address, isShared ? new InetSocketAddress(loopback, 0) : address, member,
                 HttpAccess.of(HttpToken.read(context.httpToken(), new ArrayList<>()), context.httpHosts()),
-                "ukehi-node-" + context.memberId() + "-http");
+                "ukehi-node-" + context.memberId() + "-http", errors::onError);
             if (isShared)
             {
                 security.clientPort().passOn(address.getAddress(), new InetSocketAddress(loopback, endpoint.port()));
@@ -156,6 +157,34 @@ final class ServedNode implements ServedMember
     private NodeRole role()
     {
         return NodeRole.get((short)counters.get(NodeCounters.Kind.ROLE));
+    }
+
+    /** What the routes for liveness and readiness would answer. */
+    NodeHealth health()
+    {
+        final String stopped = livenessProblem();
+        if (null != stopped)
+        {
+            return new NodeHealth(false, false, stopped);
+        }
+        try
+        {
+            final String problem = readinessProblem();
+            return new NodeHealth(true, null == problem, null == problem ? "" : problem);
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+            return new NodeHealth(true, false, "the check was interrupted");
+        }
+    }
+
+    /** What the route for metrics would answer about this group. */
+    List<Metric> metrics()
+    {
+        final Metrics metrics = new Metrics();
+        measure(1 == context.groups() ? metrics : metrics.ofGroup(context.groupId()));
+        return metrics.list();
     }
 
     @Override
@@ -291,7 +320,7 @@ final class ServedNode implements ServedMember
     @Override
     public List<Map<String, Object>> events()
     {
-        return parts.events.newest().stream().map(event -> Map.<String, Object>of(
+        return parts.events.history.newest().stream().map(event -> Map.<String, Object>of(
             "timeMs", event.timeMs(), "level", event.level(), "text", event.text(), "count", event.count())).toList();
     }
 
@@ -347,9 +376,9 @@ final class ServedNode implements ServedMember
     @Override
     public void measure(final Metrics metrics)
     {
-        metrics.info("ukehi_member_info", "Ids of the member",
+        metrics.info("ukehi_member_info", "Ids of the member", Map.of(
             "member", Integer.toString(context.memberId()), "cluster", Long.toString(context.clusterId()),
-            "group", Integer.toString(context.groupId()));
+            "group", Integer.toString(context.groupId())));
         counters.measure(metrics);
         parts.aeron.memory.measure(metrics);
         metrics.counters("ukehi_errors", "Errors reported, by kind", "kind", parts.errorCounts());

@@ -60,7 +60,9 @@ public final class UkehiGroups implements AutoCloseable
     {
         nodes = new UkehiNode[contexts.length];
         parts = new NodeParts[contexts.length];
-        errors = new ErrorLog(contexts[0].errorHandler());
+        // What the groups share reports its errors in the same way as the first group, once that exists.
+        errors = new ErrorLog(
+            error -> (null == parts[0] ? contexts[0].errorHandler() : parts[0].errors).onError(error));
     }
 
     /**

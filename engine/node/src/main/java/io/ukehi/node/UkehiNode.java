@@ -7,6 +7,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.metrics.Metric;
 import io.ukehi.raft.AdminOutcome;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.QueryOutcome;
@@ -158,8 +159,7 @@ public final class UkehiNode implements AutoCloseable
         int leaderId;
         while ((leaderId = leaderId()) < 0)
         {
-            if (isStopped() || Thread.currentThread() == parts.runner() ||
-                null != parts.invokedCycle && parts.invokedCycle.isInvoker())
+            if (isStopped() || isRunByThisThread())
             {
                 throw new IllegalStateException(
                     isStopped() ? "the node has stopped" : "the thread that runs the node cannot wait", failure());
@@ -173,6 +173,36 @@ public final class UkehiNode implements AutoCloseable
             Thread.sleep(1);
         }
         return leaderId;
+    }
+
+    private boolean isRunByThisThread()
+    {
+        return Thread.currentThread() == parts.runner() || null != parts.invokedCycle && parts.invokedCycle.isInvoker();
+    }
+
+    /**
+     * Checks the node as the HTTP routes {@code /health/live} and {@code /health/ready} do. The call waits up to a
+     * second for the duty cycle, and up to another second for the member to catch up.
+     *
+     * @throws IllegalStateException if this thread runs the node, and so cannot wait for it.
+     */
+    public NodeHealth health()
+    {
+        if (!isStopped() && isRunByThisThread())
+        {
+            throw new IllegalStateException("the thread that runs the node cannot wait for it: ask from another one");
+        }
+        return new ServedNode(context, parts).health();
+    }
+
+    /**
+     * The present values of all that the HTTP route {@code /metrics} serves, sorted by name. Series come and go: for
+     * example, a kind of error has none until it occurs. The call reads the sizes of the node's files, so do not make
+     * it in a callback of the duty cycle. The artifact {@code ukehi-micrometer} passes these values to Micrometer.
+     */
+    public List<Metric> metrics()
+    {
+        return new ServedNode(context, parts).metrics();
     }
 
     /**

@@ -1,10 +1,14 @@
 package io.ukehi.internal.settings;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.agrona.SystemUtil;
@@ -12,12 +16,106 @@ import org.agrona.SystemUtil;
 /** The settings of a node or a client. Each setting is declared once, by a call to a method of this list. */
 public final class SettingList implements Iterable<Setting<?>>
 {
+    /** Begins the names of all settings. */
+    public static final String PREFIX = "ukehi.";
+
+    /** Begins the names of a client's settings. All others belong to a node. */
+    public static final String CLIENT_PREFIX = PREFIX + "client.";
+
+    /** Switches for Ukehi's own measurements and tests. */
+    private static final Set<String> SWITCHES = Set.of("ukehi.stages", "ukehi.coverage.marks");
+
+    /** A name that differs from a setting's in more letters than this may be a program's own. */
+    private static final int MAX_SLIPS = 2;
+
     private final List<Setting<?>> settings = new ArrayList<>();
 
     @Override
     public Iterator<Setting<?>> iterator()
     {
         return settings.iterator();
+    }
+
+    public List<String> names()
+    {
+        return settings.stream().map(Setting::property).toList();
+    }
+
+    /** Whether a name begins like those of this list. */
+    boolean covers(final String name)
+    {
+        return name.startsWith(PREFIX) &&
+            name.startsWith(CLIENT_PREFIX) == settings.getFirst().property().startsWith(CLIENT_PREFIX);
+    }
+
+    /** The system properties that begin like the settings of this list, and are none of them. */
+    public List<String> unknownProperties()
+    {
+        final List<String> unknown = new ArrayList<>();
+        for (final String name : System.getProperties().stringPropertyNames())
+        {
+            if (covers(name) && !SWITCHES.contains(name) && !names().contains(name))
+            {
+                unknown.add(name);
+            }
+        }
+        return unknown;
+    }
+
+    /** A warning about a result of {@link #unknownProperties()}. */
+    public String describeUnknownProperty(final String name)
+    {
+        return "Ukehi ignores the system property " + describeUnknown(name);
+    }
+
+    /** Says that a name is unknown, and which one may be meant. */
+    String describeUnknown(final String name)
+    {
+        return name + ": there is no such setting" +
+            (name.startsWith(PREFIX) ? "; the nearest is " + nearest(name) : "");
+    }
+
+    /** Whether an unknown name is nearly that of a setting. */
+    public boolean isMisspelt(final String name)
+    {
+        return distance(name, nearest(name)) <= MAX_SLIPS;
+    }
+
+    private String nearest(final String name)
+    {
+        // A shared beginning counts too, so that "data.directory" leads to "data.dir".
+        return Collections.min(names(), Comparator
+            .comparingInt((final String known) -> distance(name, known) - sharedLength(name, known) / 2));
+    }
+
+    private static int sharedLength(final String name, final String other)
+    {
+        final int first = Arrays.mismatch(letters(name), letters(other));
+        return first < 0 ? name.length() : first;
+    }
+
+    private static char[] letters(final String name)
+    {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "").toCharArray();
+    }
+
+    /** Levenshtein's distance, regardless of case and separators. */
+    private static int distance(final String name, final String other)
+    {
+        final char[] to = letters(other);
+        final int[] row = new int[to.length + 1];
+        Arrays.setAll(row, i -> i);
+        for (final char letter : letters(name))
+        {
+            int diagonal = row[0]++;
+            for (int i = 1; i <= to.length; i++)
+            {
+                final int replaced = diagonal + (letter == to[i - 1] ? 0 : 1);
+                diagonal = row[i];
+                row[i] = Math.min(replaced, 1 + Math.min(row[i], row[i - 1]));
+            }
+        }
+        return row[to.length];
     }
 
     public Setting<String> text(final String property, final String fallback)

@@ -1,10 +1,16 @@
 package io.ukehi.internal.settings;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.agrona.BitUtil;
 
 /**
@@ -17,6 +23,7 @@ public final class Settings
     /** Keyed by identity, because the first hash of a record would add 10 ms to each run of the command line. */
     private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
     private final Map<Setting<?>, String> unreadable = new IdentityHashMap<>();
+    private final Set<String> unknownNames = new TreeSet<>();
 
     /**
      * Reads system properties first.
@@ -53,6 +60,38 @@ public final class Settings
     public static String environmentName(final String property)
     {
         return property.replace('.', '_').toUpperCase(Locale.ROOT);
+    }
+
+    /**
+     * Sets the values of a map for the program. Names that do not begin like these settings are left to others, and
+     * null leaves a setting as it is. A collection stands for its elements, separated by commas.
+     */
+    public void setAll(final Map<?, ?> given)
+    {
+        final Map<Object, Object> all = new HashMap<>(given);
+        if (given instanceof final Properties properties)
+        {
+            // The map has no entries for the defaults.
+            properties.stringPropertyNames().forEach(name -> all.putIfAbsent(name, properties.getProperty(name)));
+        }
+        checkNames(all.keySet().stream().map(String::valueOf).filter(declared::covers).toList());
+        for (final Setting<?> setting : declared)
+        {
+            final Object value = all.get(setting.property());
+            if (null != value)
+            {
+                unreadable.remove(setting);
+                read(setting, value instanceof final Collection<?> parts ?
+                    parts.stream().map(String::valueOf).collect(Collectors.joining(",")) : value.toString().trim());
+            }
+        }
+    }
+
+    /** Each of these names that no setting has becomes one of the {@link #problems()}. */
+    public void checkNames(final Collection<String> names)
+    {
+        unknownNames.addAll(names);
+        declared.names().forEach(unknownNames::remove);
     }
 
     private void read(final Setting<?> setting, final String text)
@@ -99,6 +138,8 @@ public final class Settings
         values.putAll(other.values);
         unreadable.clear();
         unreadable.putAll(other.unreadable);
+        unknownNames.clear();
+        unknownNames.addAll(other.unknownNames);
     }
 
     /** Adds an error if an object is missing that only a program can give. */
@@ -115,6 +156,7 @@ public final class Settings
     {
         final List<String> problems = new ArrayList<>();
         declared.forEach(setting -> checkRange(setting, problems));
+        unknownNames.forEach(name -> problems.add(declared.describeUnknown(name)));
         return problems;
     }
 

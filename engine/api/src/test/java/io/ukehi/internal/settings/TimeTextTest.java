@@ -13,6 +13,11 @@ class TimeTextTest
     {
         assertEquals(100_000_000, TimeText.parse("--max-lag", "100ms"));
         assertEquals(5_000_000_000L, TimeText.parse("--max-lag", " 5 S"));
+        assertEquals(120_000_000_000L, TimeText.parse("--max-lag", "2m"));
+        assertEquals(86_400_000_000_000L, TimeText.parse("--max-lag", "1d"));
+        assertEquals(500_000_000L, TimeText.parse("--max-lag", "PT0.5S"));
+        assertThrows(IllegalArgumentException.class, () -> TimeText.parse("--max-lag", "999999999d"));
+        assertThrows(IllegalArgumentException.class, () -> TimeText.parse("--max-lag", "pause"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ukehi.internal.client;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.settings.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -89,7 +90,7 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
         {
             return new ClientEndpoint(memberId, AERON_IPC, udpStreamId + memberId);
         }
-        final String channel = where.startsWith(AERON_PREFIX) ? where : UDP_PREFIX + where;
+        final String channel = where.startsWith(AERON_PREFIX) ? where : udpChannel(memberId, where);
         try
         {
             final ChannelUri uri = ChannelUri.parse(channel);
@@ -104,6 +105,13 @@ public record ClientEndpoint(int memberId, String channel, int streamId)
             // The caller reports the error.
             return null;
         }
+    }
+
+    /** A program that has the members' own list, with {@code HOST:PEERPORT:CLIENTPORT}, may use that too. */
+    private static String udpChannel(final int memberId, final String where)
+    {
+        final NodeAddress member = NodeAddress.of(memberId, where);
+        return null != member && NodeAddress.isHost(member.host()) ? member.clientChannel() : UDP_PREFIX + where;
     }
 
     private static boolean hasPort(final String hostAndPort)

@@ -3,6 +3,7 @@ package io.ukehi.internal.events;
 import java.io.PrintStream;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
@@ -24,12 +25,18 @@ public final class ErrorPrinter implements ErrorHandler
     }
 
     private final ConcurrentHashMap<String, Repeats> kinds = new ConcurrentHashMap<>();
-    private final Supplier<PrintStream> output;
+    private final BiConsumer<String, Throwable> output;
     private final NanoClock clock;
     private volatile String prefix = "";
 
     /** @param output called for each line, because a program may replace its standard error. */
     public ErrorPrinter(final Supplier<PrintStream> output, final NanoClock clock)
+    {
+        this((text, error) -> output.get().println(EventLine.of(EventLine.Level.ERROR, text)), clock);
+    }
+
+    /** @param output gets the text of each line, without time and level, and its error. */
+    public ErrorPrinter(final BiConsumer<String, Throwable> output, final NanoClock clock)
     {
         this.output = output;
         this.clock = clock;
@@ -67,8 +74,7 @@ public final class ErrorPrinter implements ErrorHandler
         });
         if (0 == repeats.count)
         {
-            output.get().println(EventLine.of(EventLine.Level.ERROR,
-                text + (before[0] > 1 ? " (" + before[0] + " times since it was printed last)" : "")));
+            output.accept(text + (before[0] > 1 ? " (" + before[0] + " times since it was printed last)" : ""), error);
         }
     }
 }

@@ -41,6 +41,7 @@ record Answer(int code, String type, long length, Body body) implements Closeabl
     static final int NOT_ALLOWED = 405;
     static final int CONFLICT = 409;
     static final int MISDIRECTED = 421;
+    static final int INTERNAL_ERROR = 500;
     static final int UNAVAILABLE = 503;
 
     Answer(final int code, final String type, final byte[] content)

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Answers HTTP requests about a member. It has its own threads, which are daemons.
@@ -47,6 +48,7 @@ public final class HttpEndpoint implements AutoCloseable
 
     final ThreadPoolExecutor workers;
     private final MemberHandler handler;
+    private final Consumer<Throwable> errors;
     private final long maxRequestNs;
     private final HttpServer server;
     /** Null if another port passes the connections on. */
@@ -65,6 +67,7 @@ public final class HttpEndpoint implements AutoCloseable
      * @param member        what to serve.
      * @param access        says which requests to accept.
      * @param name          of the threads.
+     * @param errors        gets every exception of a handler.
      * @throws IOException if the address cannot be used, for example because another process has the port.
      */
     public HttpEndpoint(
@@ -72,10 +75,11 @@ public final class HttpEndpoint implements AutoCloseable
         final InetSocketAddress listenAddress,
         final ServedMember member,
         final HttpAccess access,
-        final String name)
+        final String name,
+        final Consumer<Throwable> errors)
         throws IOException
     {
-        this(address, listenAddress, member, access, name, MAX_REQUEST_NS);
+        this(address, listenAddress, member, access, name, errors, MAX_REQUEST_NS);
     }
 
     HttpEndpoint(
@@ -84,9 +88,11 @@ public final class HttpEndpoint implements AutoCloseable
         final ServedMember member,
         final HttpAccess access,
         final String name,
+        final Consumer<Throwable> errors,
         final long maxRequestNs)
         throws IOException
     {
+        this.errors = errors;
         this.maxRequestNs = maxRequestNs;
         final boolean hasOwnPort = address.equals(listenAddress);
         server = HttpServer.create(
@@ -262,7 +268,7 @@ public final class HttpEndpoint implements AutoCloseable
         {
             throw new IOException("too many requests at a time");
         }
-        try (exchange; Answer answer = handler.answer(exchange))
+        try (exchange; Answer answer = answerOrReport(exchange))
         {
             exchange.getResponseHeaders().set("Content-Type", answer.type());
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
@@ -278,9 +284,38 @@ public final class HttpEndpoint implements AutoCloseable
                 }
             }
         }
+        catch (final RuntimeException | Error thrown)
+        {
+            report(exchange, thrown);
+            throw new IOException("the answer is incomplete", thrown);
+        }
         finally
         {
             answers.release();
+        }
+    }
+
+    /** The JDK's server would only close the connection, and tell nobody why. */
+    private Answer answerOrReport(final HttpExchange exchange)
+    {
+        try
+        {
+            return handler.answer(exchange);
+        }
+        catch (final IOException | RuntimeException | Error thrown)
+        {
+            report(exchange, thrown);
+            return Answer.text(Answer.INTERNAL_ERROR, "the request has failed: the member's log says why");
+        }
+    }
+
+    private void report(final HttpExchange exchange, final Throwable thrown)
+    {
+        // The endpoint itself breaks off the requests that are running when it closes.
+        if (!workers.isShutdown())
+        {
+            errors.accept(new IllegalStateException("the HTTP endpoint could not answer a request for " +
+                exchange.getRequestURI().getRawPath() + ": " + thrown, thrown));
         }
     }
 

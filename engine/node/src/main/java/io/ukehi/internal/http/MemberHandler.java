@@ -3,6 +3,7 @@ package io.ukehi.internal.http;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,10 +116,11 @@ final class MemberHandler
         return values(values);
     }
 
-    private Answer metrics() throws IOException
+    private Answer metrics()
     {
         final Metrics metrics = new Metrics();
         member.measure(metrics);
-        return new Answer(Answer.OK, Metrics.CONTENT_TYPE, metrics.text());
+        return new Answer(Answer.OK, PrometheusText.CONTENT_TYPE,
+            PrometheusText.of(metrics.list()).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,5 +1,6 @@
 package io.ukehi.internal.http;
 
+import io.ukehi.client.Outcome;
 import io.ukehi.codecs.client.AdminOperation;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class FakeMember implements ServedMember
     volatile List<Map<String, Object>> events = List.of();
     volatile Backup backup = Backup.awaited(7, true);
     volatile boolean isHeld;
+    volatile Error fault;
     volatile boolean isWilling = true;
 
     @Override
@@ -45,6 +47,10 @@ final class FakeMember implements ServedMember
     @Override
     public void measure(final Metrics metrics)
     {
+        if (null != fault)
+        {
+            throw fault;
+        }
         metrics.gauge("ukehi_term", "Current term", 7);
         metrics.counters("ukehi_errors", "By kind", "kind", Map.of("a\"b", 2L));
     }

@@ -1,11 +1,5 @@
 package io.ukehi.internal.http;
 
-import static io.ukehi.Await.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.tcp.TcpLimits;
 import io.ukehi.internal.thread.NoThreads;
 import java.io.BufferedReader;
@@ -24,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.ukehi.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 @Timeout(60)
 class HttpEndpointTest
 {
@@ -43,6 +44,7 @@ class HttpEndpointTest
     private static final HttpAccess ACCESS = HttpAccess.of(TOKEN, "a.example, https://Ukehi.example:8443/x/");
 
     private final FakeMember member = new FakeMember();
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
     private HttpEndpoint endpoint;
 
@@ -55,7 +57,7 @@ class HttpEndpointTest
     private HttpEndpoint open(final int port, final HttpAccess access, final long maxRequestNs) throws IOException
     {
         final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        return new HttpEndpoint(address, address, member, access, "test-http", maxRequestNs);
+        return new HttpEndpoint(address, address, member, access, "test-http", errors::add, maxRequestNs);
     }
 
     @AfterEach
@@ -114,6 +116,16 @@ class HttpEndpointTest
         assertEquals("the member knows no leader\n", answer.body());
         member.livenessProblem = "the member has stopped";
         assertEquals(503, ask("GET", "/health/live").statusCode());
+    }
+
+    @Test
+    void shouldReportWhatAHandlerThrowsAndAnswerWithAnError() throws Exception
+    {
+        member.fault = new NoSuchMethodError("of a test");
+        assertEquals(500, ask("GET", "/metrics").statusCode());
+        assertEquals(List.of(member.fault), errors.stream().map(Throwable::getCause).toList());
+        member.fault = null;
+        assertEquals(200, ask("GET", "/metrics").statusCode());
     }
 
     @Test

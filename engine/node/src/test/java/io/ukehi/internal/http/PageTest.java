@@ -87,9 +87,11 @@ class PageTest
         other.status = status(2, MARKUP);
         other.status.put("damagedIndex", 42);
         final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (HttpEndpoint second = new HttpEndpoint(address, address, other, HttpAccess.of(null, null), "second");
+        try (HttpEndpoint second = new HttpEndpoint(
+                address, address, other, HttpAccess.of(null, null), "second", Throwable::printStackTrace);
             HttpEndpoint first = new HttpEndpoint(
-                address, address, leader, HttpAccess.of("a token of a test", null), "first"))
+                address, address, leader, HttpAccess.of("a token of a test", null), "first",
+                Throwable::printStackTrace))
         {
             leader.neighbours = List.of(
                 neighbour(1, first.port(), "voter"), neighbour(2, second.port(), "voter"), neighbour(3, 1, "voter"));

@@ -65,6 +65,7 @@ final class AotTraining
             for (int id = 2; id <= SIZE; id++)
             {
                 UkehiNode.launch(new NodeContext()
+                    .logger(new ProblemPrinter())
                     .memberId(id)
                     .dataDirectoryName(directory.resolve("node-" + id).toString())
                     .aeronDirectoryName(directory.resolve("driver-" + id).toString())

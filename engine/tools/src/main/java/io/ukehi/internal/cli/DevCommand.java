@@ -44,11 +44,15 @@ final class DevCommand implements Callable<Integer>
     private void run(final StopSignal stop) throws InterruptedException
     {
         final UkehiNode[] nodes = new UkehiNode[SIZE];
+        final RoleReporter[] reporters = new RoleReporter[SIZE];
         try
         {
             for (int i = 0; i < SIZE; i++)
             {
+                reporters[i] = new RoleReporter(System.out::println);
                 nodes[i] = UkehiNode.launch(new NodeContext()
+                    .listener(reporters[i])
+                    .logger(new ProblemPrinter())
                     .memberId(i + 1)
                     .members(MEMBERS)
                     .dataDirectoryName(directory.resolve("node-" + (i + 1)).toString())
@@ -56,7 +60,8 @@ final class DevCommand implements Callable<Integer>
                     .stateMachine(KvStateMachine.oneOf(SIZE)));
             }
             printNextSteps();
-            watch(nodes, stop);
+            watch(nodes, reporters, stop);
+            Stream.of(reporters).forEach(RoleReporter::end);
         }
         finally
         {
@@ -73,18 +78,18 @@ final class DevCommand implements Callable<Integer>
         System.out.println("Ctrl-C stops it; started again, everything is still there.");
     }
 
-    private static void watch(final UkehiNode[] nodes, final StopSignal stop) throws InterruptedException
+    private static void watch(final UkehiNode[] nodes, final RoleReporter[] reporters, final StopSignal stop)
+        throws InterruptedException
     {
-        final RoleReporter[] reporters = new RoleReporter[SIZE];
         for (int i = 0; i < SIZE; i++)
         {
-            reporters[i] = new RoleReporter(nodes[i]);
+            reporters[i].begin(nodes[i].context());
         }
         while (!stop.await(50))
         {
-            for (final RoleReporter reporter : reporters)
+            for (int i = 0; i < SIZE; i++)
             {
-                reporter.report();
+                reporters[i].reportDelay(nodes[i]);
             }
             for (final UkehiNode node : nodes)
             {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class NodeCommand implements Callable<Integer>
 {
     private static final int REPORT_INTERVAL_MS = 250;
-    /** The interval of reports while the leader stays the same. An idle node should wake as rarely as possible. */
+    /** The interval of reports while the member has a leader. An idle node should wake as rarely as possible. */
     private static final int STEADY_INTERVAL_MS = 1000;
 
     /** The store of a group with 96 MiB of direct memory. With less, full queues and a full store may not both fit. */
@@ -56,6 +56,9 @@ final class NodeCommand implements Callable<Integer>
         description = "Runs an echo instead of the store, for \"ukehi load\". Its cluster id is always " +
             EchoStateMachine.CLUSTER_ID + ", and it needs a data directory of its own.")
     private boolean isEcho;
+
+    /** By the id of the group. */
+    private final List<RoleReporter> reporters = new ArrayList<>();
 
     private NodeContext newContext()
     {
@@ -106,7 +109,8 @@ final class NodeCommand implements Callable<Integer>
                 {
                     refuseLogWithoutOwner(groupId);
                 }
-                return newContext();
+                reporters.add(new RoleReporter(System.out::println));
+                return newContext().logger(new ProblemPrinter()).listener(reporters.getLast());
             });
         }
         catch (final StorageException ex)
@@ -156,14 +160,14 @@ final class NodeCommand implements Callable<Integer>
                     "(-XX:MaxDirectMemorySize, or -Xmx where that is not set), and more if " +
                     "ukehi.push.retention, ukehi.max.command.length or ukehi.command.queue.length is raised"));
             }
-            final List<RoleReporter> reporters = nodes.stream().map(RoleReporter::new).toList();
+            IntStream.range(0, nodes.size()).forEach(id -> reporters.get(id).begin(nodes.get(id).context()));
             final Supervisor supervisor = new Supervisor(System.getenv(), Supervisor::send);
             supervisor.onReady();
             while (null == groups.failure() && !stop.await(
-                reporters.stream().allMatch(RoleReporter::isSteady) && !supervisor.isWatching() ?
+                reporters.stream().allMatch(RoleReporter::hasLeader) && !supervisor.isWatching() ?
                 STEADY_INTERVAL_MS : REPORT_INTERVAL_MS))
             {
-                reporters.forEach(RoleReporter::report);
+                IntStream.range(0, nodes.size()).forEach(id -> reporters.get(id).reportDelay(nodes.get(id)));
                 supervisor.report(() -> CompletableFuture.allOf(
                     nodes.stream().map(UkehiNode::members).toArray(CompletableFuture<?>[]::new)));
             }
@@ -171,7 +175,7 @@ final class NodeCommand implements Callable<Integer>
             {
                 throw new IllegalStateException("the node has stopped: " + EventLine.describe(groups.failure()));
             }
-            reporters.forEach(RoleReporter::report);
+            reporters.forEach(RoleReporter::end);
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() + ": stopping"));
         }
         return 0;

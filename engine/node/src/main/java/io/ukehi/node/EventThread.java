@@ -1,0 +1,164 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.thread.NodeThread;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Calls one listener or logger on a thread of its own. Any thread posts events, without a lock and without waiting.
+ */
+final class EventThread
+{
+    static final int CAPACITY = 1024;
+    static final long SLOW_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A full queue keeps the newest event of each kind, so that the recipient ends up with the present state. */
+    enum Kind
+    {
+        ROLE, MEMBERS, SNAPSHOT, FAILURE, LINE
+    }
+
+    /** Not a record, because the queue must tell equal events apart. */
+    private static final class Event
+    {
+        private final Kind kind;
+        private final Runnable call;
+        private long beganNs;
+
+        Event(final Kind kind, final Runnable call)
+        {
+            this.kind = kind;
+            this.call = call;
+        }
+    }
+
+    private final ConcurrentLinkedQueue<Event> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger size = new AtomicInteger();
+    private final AtomicReferenceArray<Event> newest = new AtomicReferenceArray<>(Kind.values().length);
+    private final AtomicLong droppedCount = new AtomicLong();
+    /** The event whose call runs, unless that call was reported as slow already. */
+    private final AtomicReference<Event> watched = new AtomicReference<>();
+    private final String recipient;
+    private final ErrorHandler errors;
+    private final NanoClock clock;
+    private final Thread thread;
+    private volatile boolean isEnding;
+
+    /** @param recipient names the listener or logger in errors. */
+    EventThread(final String threadName, final String recipient, final ErrorHandler errors, final NanoClock clock)
+    {
+        this.recipient = recipient;
+        this.errors = errors;
+        this.clock = clock;
+        thread = new NodeThread(this::run, threadName);
+    }
+
+    void start()
+    {
+        thread.start();
+    }
+
+    void post(final Kind kind, final Runnable call)
+    {
+        final Event event = new Event(kind, call);
+        newest.set(kind.ordinal(), event);
+        queue.add(event);
+        if (size.incrementAndGet() > CAPACITY)
+        {
+            dropOne();
+        }
+        LockSupport.unpark(thread);
+        reportIfSlow();
+    }
+
+    private void dropOne()
+    {
+        for (final Event event : queue)
+        {
+            if (event != newest.get(event.kind.ordinal()) && queue.remove(event))
+            {
+                size.decrementAndGet();
+                droppedCount.incrementAndGet();
+                return;
+            }
+        }
+    }
+
+    private void reportIfSlow()
+    {
+        final Event event = watched.get();
+        if (null != event && clock.nanoTime() - event.beganNs > SLOW_NS && watched.compareAndSet(event, null))
+        {
+            errors.onError(new IllegalStateException(recipient + " takes more than a second for an event, and its " +
+                "later events wait. The node continues. Move long work to another thread"));
+        }
+    }
+
+    private void run()
+    {
+        while (!isEnding || !queue.isEmpty())
+        {
+            final Event event = queue.poll();
+            if (null == event)
+            {
+                LockSupport.park(this);
+            }
+            else
+            {
+                size.decrementAndGet();
+                deliver(event);
+            }
+        }
+    }
+
+    private void deliver(final Event event)
+    {
+        final long dropped = droppedCount.getAndSet(0);
+        if (dropped > 0)
+        {
+            errors.onError(new IllegalStateException(
+                recipient + " has missed " + dropped + " events, because it was too slow for them"));
+        }
+        event.beganNs = clock.nanoTime();
+        watched.set(event);
+        try
+        {
+            event.call.run();
+        }
+        catch (final Throwable thrown)
+        {
+            errors.onError(new IllegalStateException(recipient + " threw " + thrown + ". The node continues", thrown));
+        }
+        reportIfSlow();
+        watched.set(null);
+    }
+
+    boolean isCurrent()
+    {
+        return Thread.currentThread() == thread;
+    }
+
+    /** The thread ends when it has delivered the events that wait. */
+    void end()
+    {
+        isEnding = true;
+        LockSupport.unpark(thread);
+    }
+
+    /** Waits for the thread's end, at most until a time of {@link System#nanoTime()}. Keeps the interrupt flag. */
+    void awaitEnd(final long deadlineNs)
+    {
+        while (thread.isAlive() && deadlineNs - System.nanoTime() > 0)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        reportIfSlow();
+    }
+}

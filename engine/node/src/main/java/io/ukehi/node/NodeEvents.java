@@ -1,0 +1,205 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.events.ErrorPrinter;
+import io.ukehi.internal.events.EventHistory;
+import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.raft.RaftListener;
+import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.raft.MemberState;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Tells people and programs what happens to a node: it keeps each event for the status page, logs it, and passes it to
+ * the listeners. Only the duty cycle reports roles, members and snapshots; any thread may report the rest.
+ */
+final class NodeEvents implements AutoCloseable
+{
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Recipient(NodeListener listener, EventThread thread)
+    {
+    }
+
+    final EventHistory history = new EventHistory();
+    final ErrorLog errors = new ErrorLog(this::onError);
+    private final NodeContext context;
+    private final String name;
+    private final ErrorPrinter errorLines;
+    private final EventThread logThread;
+    private final List<Recipient> recipients = new ArrayList<>();
+    private volatile boolean isClosed;
+    private RoleChange role;
+    private Membership members;
+    private long snapshotIndex;
+
+    NodeEvents(final NodeContext context, final NanoClock clock)
+    {
+        this.context = context;
+        final boolean isAlone = 1 == context.groups();
+        name = "member " + context.memberId() + (isAlone ? "" : ", group " + context.groupId());
+        errorLines = new ErrorPrinter((text, error) -> log(Level.ERROR, text, withTrace(error)), clock);
+        errorLines.prefix(isAlone ? "" : "group " + context.groupId() + ": ");
+        // A logger cannot log its own faults. The default handler prints them.
+        logThread = new EventThread(
+            context.threadName() + "-logger", "the logger of " + name, new ErrorLog(context.errorHandler()), clock);
+        for (final NodeListener listener : context.listeners())
+        {
+            recipients.add(new Recipient(listener, new EventThread(context.threadName() + "-listener",
+                "the listener " + listener.getClass().getName() + " of " + name, errors, clock)));
+        }
+    }
+
+    void start()
+    {
+        logThread.start();
+        recipients.forEach(recipient -> recipient.thread.start());
+    }
+
+    /** A message that was written for operators needs no stack trace. */
+    private static Throwable withTrace(final Throwable error)
+    {
+        return null == error.getCause() && EventLine.describe(error).equals(error.getMessage()) ? null : error;
+    }
+
+    /** An error goes to the program's handler or to the logger. Both would print it twice. */
+    private void onError(final Throwable error)
+    {
+        history.add(EventLine.Level.ERROR, EventLine.describe(error));
+        (context.hasOwnErrorHandler() ? context.errorHandler() : errorLines).onError(error);
+    }
+
+    /** Something that the program or its operator should correct. It does not count as an error. */
+    void warn(final RuntimeException warning)
+    {
+        if (context.hasOwnErrorHandler())
+        {
+            history.add(EventLine.Level.WARN, warning.getMessage());
+            new ErrorLog(context.errorHandler()).onError(warning);
+        }
+        else
+        {
+            warn(warning.getMessage());
+        }
+    }
+
+    /** As {@link #warn(RuntimeException)}, but only for the log. */
+    void warn(final String text)
+    {
+        history.add(EventLine.Level.WARN, text);
+        log(Level.WARNING, text, null);
+    }
+
+    void info(final String text)
+    {
+        history.add(EventLine.Level.INFO, text);
+        log(Level.INFO, name + ": " + text, null);
+    }
+
+    private void log(final Level level, final String text, final Throwable error)
+    {
+        final Runnable call = () -> context.logger().log(level, text, error);
+        if (isClosed)
+        {
+            // The duty cycle has ended, and so has the logger's thread.
+            call.run();
+        }
+        else
+        {
+            logThread.post(EventThread.Kind.LINE, call);
+        }
+    }
+
+    private void tell(final EventThread.Kind kind, final Consumer<NodeListener> event)
+    {
+        recipients.forEach(recipient -> recipient.thread.post(kind, () -> event.accept(recipient.listener)));
+    }
+
+    void onRole(final MemberState state, final long term, final int leaderId)
+    {
+        // Not with equals(), whose first call would hold up the duty cycle while the JVM links it.
+        if (null != role && role.role() == state && role.term() == term && role.leaderId() == leaderId)
+        {
+            return;
+        }
+        final RoleChange change = new RoleChange(state, term, leaderId);
+        role = change;
+        info(switch (state)
+        {
+            case LEADER -> "leads in term " + term;
+            case CANDIDATE -> "stands for election in term " + term;
+            case PRE_CANDIDATE -> "hears no leader";
+            case STOPPED -> "has stopped";
+            default -> leaderId < 0 ?
+                "waits for a leader in term " + term : "follows member " + leaderId + " in term " + term;
+        });
+        tell(EventThread.Kind.ROLE, listener -> listener.onRoleChange(change));
+    }
+
+    /** Many configurations change only limits, and those are no event for a listener. */
+    void onConfiguration(final Configuration configuration)
+    {
+        if (recipients.isEmpty())
+        {
+            return;
+        }
+        final List<MemberAddress> voters = new ArrayList<>();
+        final List<MemberAddress> learners = new ArrayList<>();
+        for (final int id : configuration.members())
+        {
+            final NodeAddress address = NodeAddress.of(id, configuration.endpoint(id));
+            if (null != address)
+            {
+                (configuration.isVoter(id) ? voters : learners).add(MemberAddress.of(address));
+            }
+        }
+        final Membership found = new Membership(voters, learners);
+        if (!voters.isEmpty() && !found.equals(members))
+        {
+            members = found;
+            tell(EventThread.Kind.MEMBERS, listener -> listener.onMembers(found));
+        }
+    }
+
+    /** Called in every cycle. Allocates nothing unless the index has risen. */
+    void onSnapshotIndex(final long index)
+    {
+        if (index > snapshotIndex)
+        {
+            snapshotIndex = index;
+            info("has a snapshot at index " + index);
+            tell(EventThread.Kind.SNAPSHOT, listener -> listener.onSnapshot(index));
+        }
+    }
+
+    /** @param failure null after a clean shutdown. It was reported as an error already. */
+    void onStopped(final long term, final Throwable failure)
+    {
+        onRole(MemberState.STOPPED, term, RaftListener.NO_LEADER);
+        if (null != failure)
+        {
+            tell(EventThread.Kind.FAILURE, listener -> listener.onFailure(failure));
+        }
+    }
+
+    /** Delivers the last events. A listener that closes the node does not wait for listeners. */
+    @Override
+    public void close()
+    {
+        recipients.forEach(recipient -> recipient.thread.end());
+        if (recipients.stream().noneMatch(recipient -> recipient.thread.isCurrent()))
+        {
+            final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
+            recipients.forEach(recipient -> recipient.thread.awaitEnd(deadlineNs));
+        }
+        isClosed = true;
+        logThread.end();
+        logThread.awaitEnd(System.nanoTime() + CLOSE_TIMEOUT_NS);
+    }
+}
