@@ -17,8 +17,8 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.json</groupId><artifactId>json</artifactId><scope>test</scope></dependency>
         <!-- The tests compare the text of /metrics with what these write. -->
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version><scope>test</scope></dependency>
     </dependencies>
 
     <build>

@@ -99,7 +99,7 @@ final class NodeEvents implements AutoCloseable
     void info(final String text)
     {
         history.add(EventLine.Level.INFO, text);
-        log(Level.INFO, name + ": " + text, null);
+        log(Level.INFO, text.startsWith(name + " ") ? text : name + ": " + text, null);
     }
 
     private void log(final Level level, final String text, final Throwable error)
