@@ -29,6 +29,8 @@
         <module>engine/records</module>
         <module>engine/tools</module>
         <module>engine</module>
+        <module>integrations/micrometer</module>
+        <module>integrations/spring-boot</module>
         <module>src/packages</module>
         <module>benchmarks</module>
     </modules>
@@ -43,6 +45,12 @@
         <aeron.version>1.51.0</aeron.version>
         <sbe.version>1.38.1</sbe.version>
         <prometheus.version>1.10.0</prometheus.version>
+        <!-- The oldest versions that the integrations support. A program's own versions take their place. -->
+        <micrometer.version>1.15.4</micrometer.version>
+        <spring-boot.version>3.5.6</spring-boot.version>
+        <spring-boot-4.version>4.0.0</spring-boot-4.version>
+        <assertj.version>3.27.4</assertj.version>
+        <jackson.version>2.19.2</jackson.version>
         <picocli.version>4.7.7</picocli.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <json.version>20260814</json.version>
@@ -75,6 +83,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-micrometer</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
@@ -86,8 +95,6 @@
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
             <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId><version>${aeron.version}</version></dependency>
-            <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>${prometheus.version}</version></dependency>
-            <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>org.json</groupId><artifactId>json</artifactId><version>${json.version}</version></dependency>

@@ -27,6 +27,7 @@
             <item name="Client" href="client.html"/>
             <item name="Exactly once" href="exactly-once.html"/>
             <item name="Embedding" href="embedding.html"/>
+            <item name="Spring Boot" href="spring-boot.html"/>
             <item name="Tables" href="tables.html"/>
             <item name="Read models" href="read-models.html"/>
             <item name="Fencing" href="fencing.html"/>

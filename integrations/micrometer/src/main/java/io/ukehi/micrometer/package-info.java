@@ -1,0 +1,2 @@
+/** Passes the metrics of a node to Micrometer. */
+package io.ukehi.micrometer;

@@ -1,0 +1,112 @@
+package io.ukehi.spring;
+
+import io.ukehi.client.AsyncClient;
+import io.ukehi.client.ClientContext;
+import io.ukehi.micrometer.UkehiMetrics;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeListener;
+import io.ukehi.node.UkehiNode;
+import io.ukehi.statemachine.StateMachine;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/**
+ * Launches a node for the program's {@link StateMachine} bean, with the settings below {@code ukehi} in Spring's
+ * environment. It offers the beans {@link UkehiNode} and {@link AsyncClient}, and with Spring Boot's actuator also the
+ * health indicator {@code ukehi} and the metrics. It does nothing if the program has a node bean of its own.
+ * <p>
+ * Spring closes the node when it destroys the beans. That is after the web server's graceful shutdown, and after the
+ * beans that use the node or its client.
+ */
+@AutoConfiguration
+@ConditionalOnBean(StateMachine.class)
+@ConditionalOnMissingBean(UkehiNode.class)
+public final class UkehiAutoConfiguration
+{
+    @Bean
+    LivenessReporter ukehiLivenessReporter(final ApplicationEventPublisher publisher)
+    {
+        return new LivenessReporter(publisher);
+    }
+
+    /** Never lazy, because the other members need this one even if no request comes here. */
+    @Bean
+    @Lazy(false)
+    UkehiNode ukehiNode(
+        final StateMachine machine,
+        final Environment environment,
+        final ObjectProvider<NodeListener> listeners,
+        final ObjectProvider<NodeContextCustomizer> customizers)
+    {
+        final NodeContext context = NodeContext.from(EnvironmentSettings.of(environment)).stateMachine(machine);
+        listeners.orderedStream().forEach(context::listener);
+        customizers.orderedStream().forEach(customizer -> customizer.customize(context));
+        return UkehiNode.launch(context);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    AsyncClient ukehiClient(final UkehiNode node, final Environment environment)
+    {
+        final Map<String, String> settings = EnvironmentSettings.of(environment);
+        // Each client takes a place at every member, so the program shares the node's own one if it can.
+        return settings.keySet().stream().anyMatch(name -> name.matches("ukehi\\.client\\..*")) ?
+            node.client(ClientContext.from(settings)) : node.client();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    static class HealthOfBoot3
+    {
+        @Bean
+        @ConditionalOnMissingBean(name = "ukehiHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator ukehiHealthIndicator(final UkehiNode node)
+        {
+            return () ->
+            {
+                final HealthReport report = HealthReport.of(node);
+                return org.springframework.boot.actuate.health.Health
+                    .status(report.status()).withDetails(report.details()).build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    static class HealthOfBoot4
+    {
+        @Bean
+        @ConditionalOnMissingBean(name = "ukehiHealthIndicator")
+        org.springframework.boot.health.contributor.HealthIndicator ukehiHealthIndicator(final UkehiNode node)
+        {
+            return () ->
+            {
+                final HealthReport report = HealthReport.of(node);
+                return org.springframework.boot.health.contributor.Health
+                    .status(report.status()).withDetails(report.details()).build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
+    static class MetricsOfMicrometer
+    {
+        /** Spring Boot binds it to the program's registries. */
+        @Bean
+        @ConditionalOnMissingBean
+        UkehiMetrics ukehiMetrics(final UkehiNode node)
+        {
+            return new UkehiMetrics(node);
+        }
+    }
+}

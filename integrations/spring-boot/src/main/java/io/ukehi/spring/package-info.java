@@ -1,0 +1,2 @@
+/** Runs a node in a program with Spring Boot. */
+package io.ukehi.spring;
