@@ -1739,6 +1739,11 @@ public final class NodeContext
         return null == logger ? System.getLogger(NodeContext.class.getPackageName()) : logger;
     }
 
+    boolean hasOwnLogger()
+    {
+        return null != logger;
+    }
+
     /** The group whose streams the node uses. A node with ports of its own uses those of group 0. */
     int streamGroup()
     {

@@ -104,7 +104,7 @@ final class NodeEvents implements AutoCloseable
 
     private void log(final Level level, final String text, final Throwable error)
     {
-        final Runnable call = () -> context.logger().log(level, text, error);
+        final Runnable call = () -> write(level, text, error);
         if (isClosed)
         {
             // The duty cycle has ended, and so has the logger's thread.
@@ -113,6 +113,32 @@ final class NodeEvents implements AutoCloseable
         else
         {
             logThread.post(EventThread.Kind.LINE, call);
+        }
+    }
+
+    private void write(final Level level, final String text, final Throwable error)
+    {
+        if (Level.INFO != level && !context.hasOwnLogger() && isJvmEnding())
+        {
+            // The JDK's logging drops its handlers in a shutdown hook, and programs close their nodes in another.
+            System.err.println(EventLine.of(Level.ERROR == level ? EventLine.Level.ERROR : EventLine.Level.WARN, text));
+        }
+        else
+        {
+            context.logger().log(level, text, error);
+        }
+    }
+
+    private static boolean isJvmEnding()
+    {
+        try
+        {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            return true;
         }
     }
 
