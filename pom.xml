@@ -27,6 +27,7 @@
         <module>engine/store</module>
         <module>engine/bridge</module>
         <module>engine/records</module>
+        <module>engine/typed</module>
         <module>engine/tools</module>
         <module>engine</module>
         <module>integrations/micrometer</module>
@@ -82,6 +83,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-typed</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-micrometer</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-api</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -19,6 +19,7 @@
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><scope>provided</scope></dependency>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-typed</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><scope>provided</scope></dependency>
 
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-codecs</artifactId></dependency>
@@ -56,6 +57,7 @@
             <resource><directory>store/target/classes</directory></resource>
             <resource><directory>bridge/target/classes</directory></resource>
             <resource><directory>records/target/classes</directory></resource>
+            <resource><directory>typed/target/classes</directory></resource>
             <resource><directory>tools/target/classes</directory></resource>
         </resources>
         <plugins>
@@ -114,6 +116,7 @@
                                     <fileset dir="store/target/classes"/>
                                     <fileset dir="bridge/target/classes"/>
                                     <fileset dir="records/target/classes"/>
+                                    <fileset dir="typed/target/classes"/>
                                     <fileset dir="tools/target/classes"/>
                                 </sync>
                                 <sync todir="${project.build.directory}/sources" overwrite="true">
@@ -125,6 +128,7 @@
                                     <fileset dir="store/src/main/java"/>
                                     <fileset dir="bridge/src/main/java"/>
                                     <fileset dir="records/src/main/java"/>
+                                    <fileset dir="typed/src/main/java"/>
                                     <fileset dir="tools/src/main/java"/>
                                 </sync>
                                 <!-- Scripts put every jar of these directories on the class path. -->

@@ -28,6 +28,7 @@
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-store</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-bridge</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-records</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-typed</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-tools</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-micrometer</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>

@@ -29,6 +29,7 @@
             <item name="Embedding" href="embedding.html"/>
             <item name="Spring Boot" href="spring-boot.html"/>
             <item name="Tables" href="tables.html"/>
+            <item name="Typed machines" href="typed.html"/>
             <item name="Read models" href="read-models.html"/>
             <item name="Fencing" href="fencing.html"/>
             <item name="Partitioning" href="partitioning.html"/>

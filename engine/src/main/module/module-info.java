@@ -32,6 +32,7 @@ module io.ukehi
     exports io.ukehi.table;
     exports io.ukehi.tap;
     exports io.ukehi.testkit;
+    exports io.ukehi.typed;
 
     opens io.ukehi.internal.cli to info.picocli;
     opens io.ukehi.internal.cli.common to info.picocli;

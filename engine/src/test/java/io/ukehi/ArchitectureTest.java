@@ -60,7 +60,7 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect", "metrics");
+        "internal.inspect", "metrics", "typed");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
@@ -129,6 +129,7 @@ class ArchitectureTest
         "check,                 '', 'agrona'",
         "internal.records,      '', 'agrona'",
         "records,               'internal.records', 'agrona'",
+        "typed,                 'client once raft records statemachine table testkit', 'agrona'",
         "internal.cli.common,   'client kv partition internal.http internal.events', 'agrona picocli'",
         "internal.cli.kv,       'client codecs.client kv once push raft statemachine tap internal.cli.common " +
             "internal.http', 'agrona picocli json'",
@@ -277,6 +278,8 @@ class ArchitectureTest
         // A pool's thread allocates memory for the state machine. What the state machine does cannot depend on it.
         noClasses().that().resideOutsideOfPackages(THREADED).and().doNotBelongToAnyOf(ErrorPrinter.class)
             .and().haveNameNotMatching(".*\\.table\\.ChunksAhead.*")
+            // It converts the futures of a client.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedClient")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))
@@ -341,6 +344,7 @@ class ArchitectureTest
             .and().doNotHaveFullyQualifiedName(SettingsFile.class.getName())
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
+            .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedTester")
             // It takes the name of a directory as a Path, and opens nothing.
             .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")

@@ -27,7 +27,25 @@ public class RefusedException extends RuntimeException
         VALUE_TOO_LONG,
 
         /** The callback has written more than {@link TableMachine#MAX_WRITE_LENGTH}. */
-        WRITE_LIMIT
+        WRITE_LIMIT,
+
+        /** A typed machine could not decode the command or the query at the state machine version in force. */
+        MALFORMED,
+
+        /** A typed machine could not encode a key, a value, a message or the reply. */
+        NOT_ENCODABLE,
+
+        /** A typed machine's reply or message was longer than 1,023 KiB. */
+        REPLY_TOO_LONG,
+
+        /** A typed machine has set a new timer while the agreed number of timers were pending. */
+        TIMER_LIMIT,
+
+        /** A typed machine has published on a new topic while the maximum number of topics existed. */
+        TOPIC_LIMIT,
+
+        /** The cluster has named a reason that this client's release does not know. */
+        UNKNOWN
     }
 
     static final RefusedException STATE_LIMIT = new RefusedException(Reason.STATE_LIMIT,
@@ -53,7 +71,8 @@ public class RefusedException extends RuntimeException
         this(Reason.BY_STATE_MACHINE, message);
     }
 
-    private RefusedException(final Reason reason, final String message)
+    /** Creates a refusal with any reason, for a layer above the tables. */
+    protected RefusedException(final Reason reason, final String message)
     {
         super(message, null, false, false);
         this.reason = reason;

@@ -1,0 +1,128 @@
+package io.ukehi.typed;
+
+import io.ukehi.statemachine.ClientIdentity;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Services;
+import io.ukehi.table.RefusedException.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The one context of a machine, which each callback reuses. */
+final class CallbackContext implements Context
+{
+    private static final Refused TIMER_LIMIT = new Refused(Reason.TIMER_LIMIT, "");
+    private static final Refused TOPIC_LIMIT = new Refused(Reason.TOPIC_LIMIT, "");
+
+    private final Services services;
+    private final Encoder encoder;
+    private CommandHeader header;
+    private long timeNs;
+
+    CallbackContext(final Services services, final Encoder encoder)
+    {
+        this.services = services;
+        this.encoder = encoder;
+    }
+
+    Context of(final CommandHeader entry)
+    {
+        header = entry;
+        timeNs = entry.clusterTimeNs();
+        return this;
+    }
+
+    EventContext at(final long clusterTimeNs)
+    {
+        header = null;
+        timeNs = clusterTimeNs;
+        return this;
+    }
+
+    @Override
+    public Instant time()
+    {
+        return Instant.EPOCH.plusNanos(timeNs);
+    }
+
+    @Override
+    public void schedule(final long timerId, final Instant deadline)
+    {
+        scheduleAt(timerId, Duration.ofSeconds(deadline.getEpochSecond(), deadline.getNano()));
+    }
+
+    @Override
+    public void schedule(final long timerId, final Duration delay)
+    {
+        scheduleAt(timerId, Duration.ofNanos(TimeUnit.NANOSECONDS.convert(delay)).plusNanos(timeNs));
+    }
+
+    /** A client may have chosen the time, so the conversion saturates instead of throwing. */
+    private void scheduleAt(final long timerId, final Duration sinceEpoch)
+    {
+        if (!services.schedule(timerId, Math.max(0, TimeUnit.NANOSECONDS.convert(sinceEpoch))))
+        {
+            throw TIMER_LIMIT;
+        }
+    }
+
+    @Override
+    public boolean cancel(final long timerId)
+    {
+        return services.cancel(timerId);
+    }
+
+    @Override
+    public <M> long push(final long sessionId, final MessageType<M> type, final M message)
+    {
+        return services.push(sessionId, encoder.value, 0, encoder.message(type.codec, message));
+    }
+
+    @Override
+    public <M> long publish(final long topic, final MessageType<M> type, final M message)
+    {
+        final long number = services.publish(topic, encoder.value, 0, encoder.message(type.codec, message));
+        if (Services.TOPIC_LIMIT == number)
+        {
+            throw TOPIC_LIMIT;
+        }
+        return number;
+    }
+
+    @Override
+    public boolean closeSession(final long sessionId)
+    {
+        return services.close(sessionId);
+    }
+
+    @Override
+    public long index()
+    {
+        return header.index();
+    }
+
+    @Override
+    public long term()
+    {
+        return header.term();
+    }
+
+    @Override
+    public long fencingToken()
+    {
+        return header.fencingToken();
+    }
+
+    @Override
+    public long sessionId()
+    {
+        return header.sessionId();
+    }
+
+    @Override
+    public Optional<ClientIdentity> client()
+    {
+        return Optional.ofNullable(header.client());
+    }
+}

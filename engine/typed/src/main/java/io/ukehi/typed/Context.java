@@ -1,0 +1,24 @@
+package io.ukehi.typed;
+
+import io.ukehi.statemachine.ClientIdentity;
+import io.ukehi.statemachine.CommandHeader;
+import java.util.Optional;
+
+/** The context of a command, a timer or a new term. It also describes the entry of the log. */
+public interface Context extends EventContext
+{
+    /** The entry's position in the log. Each command has its own, so it can serve as an id. Timers may share one. */
+    long index();
+
+    /** The term of the leader that wrote the entry. */
+    long term();
+
+    /** The entry's fencing token. See {@link CommandHeader#fencingToken()}. */
+    long fencingToken();
+
+    /** The session of the client that sent the command. See {@link CommandHeader#sessionId()}. */
+    long sessionId();
+
+    /** The name and role in the client's certificate, if it has one. See {@link CommandHeader#client()}. */
+    Optional<ClientIdentity> client();
+}

@@ -1,0 +1,70 @@
+package io.ukehi.typed;
+
+import io.ukehi.records.Codec;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.table.RefusedException.Reason;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Encodes what a machine writes, at the state machine version in force. Input of a client can make a value too long or
+ * too deep, and every member finds the same. So a value without an encoding refuses the command, and stops no node.
+ */
+final class Encoder
+{
+    /** A node allows this length whatever its settings are, so all members refuse alike. */
+    static final int MAX_REPLY_LENGTH = 1023 * 1024;
+
+    private static final Refused TOO_LONG = new Refused(Reason.REPLY_TOO_LONG, "");
+
+    final ExpandableArrayBuffer key = new ExpandableArrayBuffer();
+    /** For a row's value, a message or the reply. */
+    final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
+
+    int version;
+    /** For the tester. Its message has names that can differ between builds, so it goes into no reply. */
+    IllegalArgumentException lastFailure;
+
+    /** Returns the length. The text {@code what} goes into replies, so it must never change. */
+    <T> int encode(final Codec<T> codec, final T object, final MutableDirectBuffer buffer, final String what)
+    {
+        try
+        {
+            return codec.encode(object, buffer, 0, version);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw refusal(ex, what);
+        }
+    }
+
+    Refused refusal(final IllegalArgumentException cause, final String what)
+    {
+        lastFailure = cause;
+        return new Refused(Reason.NOT_ENCODABLE, what);
+    }
+
+    /** Encodes a message into {@link #value}, and returns its length. */
+    <M> int message(final Codec<M> codec, final M message)
+    {
+        return checked(encode(codec, message, value, "a message"));
+    }
+
+    <R> void reply(final Codec<R> codec, final R result, final Reply reply)
+    {
+        final int length = encode(codec, result, value, "the reply");
+        final MutableDirectBuffer buffer = reply.buffer(checked(Envelope.HEAD_LENGTH + length));
+        buffer.putByte(0, Envelope.VALUE);
+        buffer.putBytes(Envelope.HEAD_LENGTH, value, 0, length);
+        reply.length(Envelope.HEAD_LENGTH + length);
+    }
+
+    private static int checked(final int length)
+    {
+        if (length > MAX_REPLY_LENGTH)
+        {
+            throw TOO_LONG;
+        }
+        return length;
+    }
+}

@@ -1,0 +1,35 @@
+package io.ukehi.typed;
+
+import io.ukehi.table.RefusedException;
+
+/**
+ * Ends a command with nothing changed. A {@link TypedMachine} throws it, and the caller gets an equal one from
+ * {@link TypedClient} or {@link TypedTester}. The caller also gets one if the command is malformed or exceeds a limit:
+ * {@link #reason()} tells the cases apart.
+ * <p>
+ * A refusal is the command's reply. So the cluster keeps it under a request key, and a repetition with that key is
+ * refused again. It has no stack trace, so a constant may hold it.
+ */
+public class Refused extends RefusedException
+{
+    /** The caller gets this many characters of the message, so a message may quote input of any length. */
+    public static final int MAX_MESSAGE_LENGTH = 1000;
+
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * Creates a refusal with the reason {@link Reason#BY_STATE_MACHINE}.
+     *
+     * @param message for the caller. Like every reply, it must depend only on the command and the replicated state. So
+     *                changing its words needs a new state machine version.
+     */
+    public Refused(final String message)
+    {
+        super(message);
+    }
+
+    Refused(final Reason reason, final String message)
+    {
+        super(reason, message);
+    }
+}

@@ -1,0 +1,138 @@
+package io.ukehi.typed;
+
+import io.ukehi.records.Codec;
+import io.ukehi.records.KeyCodec;
+import io.ukehi.records.MalformedBytesException;
+import io.ukehi.table.BufferTable;
+import io.ukehi.table.RefusedException;
+import io.ukehi.table.TableCursor;
+import java.util.Optional;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A replicated, ordered map that a {@link TypedMachine} declares. It keeps its rows as bytes in a {@link BufferTable},
+ * whose rules for threads and limits apply. Each read decodes a new object, so a row changes only through {@link #put}
+ * and {@link #remove}. These two throw {@link IllegalStateException} in a query.
+ * <p>
+ * A method throws a {@link Refused} if a key or a value has no encoding, as null has none. If a stored row cannot be
+ * decoded, the records have changed in a forbidden way, and a {@link MalformedBytesException} stops the node.
+ *
+ * @param <K> the type of the keys. {@link KeyCodec#of(Class)} defines their order.
+ * @param <V> the type of the values.
+ */
+public final class Table<K, V>
+{
+    private final BufferTable rows;
+    private final KeyCodec<K> keys;
+    private final Codec<V> values;
+    private final Encoder encoder;
+    private final String aKey;
+    private final String aValue;
+
+    Table(final BufferTable rows, final KeyCodec<K> keys, final Codec<V> values, final Encoder encoder)
+    {
+        this.rows = rows;
+        this.keys = keys;
+        this.values = values;
+        this.encoder = encoder;
+        this.aKey = "a key of table " + rows.number();
+        this.aValue = "a value of table " + rows.number();
+    }
+
+    /** Returns the number of rows. */
+    public long size()
+    {
+        return rows.size();
+    }
+
+    /** Returns the value of a key, if the table has the key. */
+    public Optional<V> get(final K key)
+    {
+        final int length = rows.get(encoder.key, 0, encode(key), encoder.value, 0);
+        return Optional.ofNullable(
+            BufferTable.NOT_FOUND == length ? null : values.decode(encoder.value, 0, length, encoder.version));
+    }
+
+    /** Returns whether the table has a key, without decoding its value. */
+    public boolean contains(final K key)
+    {
+        return BufferTable.NOT_FOUND != rows.valueLength(encoder.key, 0, encode(key));
+    }
+
+    /**
+     * Sets the value of a key.
+     *
+     * @return true if the key is new, and false if its value was replaced.
+     * @throws RefusedException as {@link BufferTable#put} does. Let it pass to refuse the command.
+     */
+    public boolean put(final K key, final V value)
+    {
+        final int keyLength = encode(key);
+        final int valueLength = encoder.encode(values, value, encoder.value, aValue);
+        return rows.put(encoder.key, 0, keyLength, encoder.value, 0, valueLength);
+    }
+
+    /** Removes the row of a key, and returns whether there was one. */
+    public boolean remove(final K key)
+    {
+        return rows.remove(encoder.key, 0, encode(key));
+    }
+
+    /** Returns the row with the lowest key, unless the table is empty. */
+    public Optional<Row<K, V>> first()
+    {
+        return ascending().first();
+    }
+
+    /** Returns the row with the highest key, unless the table is empty. */
+    public Optional<Row<K, V>> last()
+    {
+        return descending().first();
+    }
+
+    /** Returns all rows from the lowest key upwards, as a range that you can narrow. */
+    public Range<K, V> ascending()
+    {
+        return new Range<>(this, rows::ascending);
+    }
+
+    /** Returns all rows from the highest key downwards, as a range that you can narrow. */
+    public Range<K, V> descending()
+    {
+        return new Range<>(this, rows::descending);
+    }
+
+    private int encode(final K key)
+    {
+        // This call refuses a foreign thread before that thread can write into the machine's buffers.
+        rows.size();
+        return encoder.encode(keys, key, encoder.key, aKey);
+    }
+
+    DirectBuffer bytesOf(final K key)
+    {
+        final byte[] bytes = new byte[encode(key)];
+        encoder.key.getBytes(0, bytes);
+        return new UnsafeBuffer(bytes);
+    }
+
+    DirectBuffer prefixOf(final Object[] components)
+    {
+        try
+        {
+            return new UnsafeBuffer(keys.prefix(components));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw encoder.refusal(ex, aKey);
+        }
+    }
+
+    Row<K, V> rowAt(final TableCursor cursor)
+    {
+        return new Row<>(
+            keys.decode(cursor.key(), 0, cursor.key().capacity(), encoder.version),
+            values.decode(cursor.value(), 0, cursor.value().capacity(), encoder.version));
+    }
+}

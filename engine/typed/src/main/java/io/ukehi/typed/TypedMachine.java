@@ -1,0 +1,333 @@
+package io.ukehi.typed;
+
+import io.ukehi.records.Codec;
+import io.ukehi.records.KeyCodec;
+import io.ukehi.records.MalformedBytesException;
+import io.ukehi.records.Schema;
+import io.ukehi.records.Since;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SessionEnd;
+import io.ukehi.table.BufferTable;
+import io.ukehi.table.RefusedException;
+import io.ukehi.table.RefusedException.Reason;
+import io.ukehi.table.TableMachine;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.agrona.DirectBuffer;
+
+/**
+ * A state machine whose commands, queries, replies and rows are Java records. It needs no code for bytes or snapshots.
+ * <pre>{@code
+ * final class Counters extends TypedMachine<Add, String, Long>
+ * {
+ *     record Add(String name, int amount) { }
+ *
+ *     final Table<String, Long> counters = table(1, String.class, Long.class);
+ *
+ *     protected Long apply(Add add, Context context)
+ *     {
+ *         long sum = query(add.name()) + add.amount();
+ *         counters.put(add.name(), sum);
+ *         return sum;
+ *     }
+ *
+ *     protected Long query(String name)
+ *     {
+ *         return counters.get(name).orElse(0L);
+ *     }
+ * }
+ * }</pre>
+ * <b>Keep all state in tables</b>, and let it depend only on the commands. Throw a {@link Refused} to end a command
+ * with nothing changed. Any other exception stops the node, as {@link TableMachine} explains.
+ * <p>
+ * The machine itself refuses bytes that it cannot decode, before a subclass sees them. It also refuses a command whose
+ * rows, messages or reply cannot be encoded or exceed a limit. All codecs get the state machine version in force, so
+ * old and new members agree during an upgrade.
+ *
+ * @param <C> the type of the commands, usually a sealed interface of records.
+ * @param <Q> the type of the queries.
+ * @param <R> the type of the replies to both.
+ */
+public abstract class TypedMachine<C, Q, R> extends TableMachine
+{
+    final Encoder encoder = new Encoder();
+
+    private final CallbackContext context = new CallbackContext(services(), encoder);
+    /** All codecs, by their names in the schema. */
+    private final SortedMap<String, Codec<?>> declared = new TreeMap<>();
+    private final Codecs<C, Q, R> codecs;
+    private boolean isVersionKnown;
+
+    /**
+     * Creates a machine with codecs that are derived from the type arguments of the subclass.
+     *
+     * @throws IllegalArgumentException if an argument is no plain class, or {@link Codec#of(Class)} refuses it.
+     */
+    @SuppressWarnings({"unchecked", "this-escape"})
+    protected TypedMachine()
+    {
+        codecs = declare((Codecs<C, Q, R>)Codecs.ofMachine(getClass()));
+    }
+
+    /** Creates a machine with the given codecs, such as those for SBE or Protobuf. */
+    @SuppressWarnings("this-escape")
+    protected TypedMachine(final Codecs<C, Q, R> codecs)
+    {
+        this.codecs = declare(codecs);
+    }
+
+    /** Creates a machine with the given codecs, and with a capacity as in {@link TableMachine#TableMachine(long)}. */
+    @SuppressWarnings("this-escape")
+    protected TypedMachine(final Codecs<C, Q, R> codecs, final long capacity)
+    {
+        super(capacity);
+        this.codecs = declare(codecs);
+    }
+
+    private Codecs<C, Q, R> declare(final Codecs<C, Q, R> given)
+    {
+        declare("commands", given.commands());
+        declare("queries", given.queries());
+        declare("replies", given.replies());
+        return given;
+    }
+
+    private void declare(final String name, final Codec<?> codec)
+    {
+        if (isVersionKnown)
+        {
+            throw new IllegalStateException("the " + name + " are declared after the machine has told its version: " +
+                "declare them in a field initialiser or in the constructor");
+        }
+        if (null != declared.putIfAbsent(name, Objects.requireNonNull(codec, name)))
+        {
+            throw new IllegalArgumentException("the " + name + " are declared twice: use another number");
+        }
+    }
+
+    /**
+     * Declares a table with derived codecs. Call it in a field initialiser or in the constructor.
+     *
+     * @param number names the table in snapshots, so it must never change: 1 to {@link #MAX_TABLE_NUMBER}.
+     * @throws IllegalArgumentException if the number is out of range or taken, or a type cannot be encoded.
+     */
+    protected final <K, V> Table<K, V> table(final int number, final Class<K> keys, final Class<V> values)
+    {
+        return table(number, KeyCodec.of(keys), Codec.of(values));
+    }
+
+    /** As {@link #table(int, Class, Class)}, with the given codecs. */
+    protected final <K, V> Table<K, V> table(final int number, final KeyCodec<K> keys, final Codec<V> values)
+    {
+        final BufferTable rows = table(number);
+        declare("keys of table " + number, keys);
+        declare("values of table " + number, values);
+        return new Table<>(rows, keys, values, encoder);
+    }
+
+    /**
+     * Declares a type of messages, for {@link EventContext#push} and {@link EventContext#publish}. Call it in a field
+     * initialiser or in the constructor.
+     *
+     * @param number names the type in the {@link #schema()}, so it must never change. It is not sent.
+     * @throws IllegalArgumentException if the number is taken by other messages, or the type cannot be encoded.
+     */
+    protected final <M> MessageType<M> messages(final int number, final Class<M> type)
+    {
+        return messages(number, Codec.of(type));
+    }
+
+    /** As {@link #messages(int, Class)}, with the given codec. */
+    protected final <M> MessageType<M> messages(final int number, final Codec<M> codec)
+    {
+        declare("messages of type " + number, codec);
+        return new MessageType<>(codec);
+    }
+
+    /**
+     * Applies a committed command on every member.
+     *
+     * @return the reply, which must not be null.
+     * @throws Refused to undo all that the command has done, and to tell the caller why.
+     */
+    protected abstract R apply(C command, Context context);
+
+    /**
+     * Answers a query on one member. It may read tables, but not change them. The caller gets a {@link Refused} as
+     * from a command, and any other exception fails only this query. The default refuses every query.
+     *
+     * @return the answer, which must not be null.
+     */
+    protected R query(final Q query)
+    {
+        throw new Refused("this state machine answers no queries: override query");
+    }
+
+    /** Handles a timer of {@link EventContext#schedule(long, Instant)}. The default stops the node. */
+    protected void applyTimer(final long timerId, final Context context)
+    {
+        throw new UnsupportedOperationException("timer " + timerId + " fires: override applyTimer(long, Context)");
+    }
+
+    /** Handles the beginning of a client's session. */
+    protected void applySessionOpened(final long sessionId, final EventContext context)
+    {
+    }
+
+    /** Handles the end of a client's session. Release here what the session holds. */
+    protected void applySessionClosed(final long sessionId, final SessionEnd reason, final EventContext context)
+    {
+    }
+
+    /** Handles the first entry of a new leader. */
+    protected void applyNewTerm(final Context context)
+    {
+    }
+
+    /**
+     * Called after the changes of a timer or another event were refused and undone. The event does not come again, but
+     * this method may make other changes, such as setting the timer again. The default does nothing.
+     *
+     * @param id the id of the timer or the session, or the term.
+     */
+    protected void onEventRefused(
+        final RefusedException refusal, final Event event, final long id, final EventContext context)
+    {
+    }
+
+    /**
+     * Returns the highest version that the subclass compares with {@link #versionInForce()}. Override it when the
+     * machine's behaviour changes in a version that no {@link Since} mentions. The default is 0.
+     */
+    protected int logicVersion()
+    {
+        return 0;
+    }
+
+    /** Returns the state machine version that all members use at this point of the log. */
+    protected final int versionInForce()
+    {
+        return encoder.version;
+    }
+
+    /** Returns the codecs, for a {@link TypedClient} in the same program. Any thread may call it. */
+    public final Codecs<C, Q, R> codecs()
+    {
+        return codecs;
+    }
+
+    /** Describes the types of all commands, queries, replies, tables and messages. */
+    public final Schema schema()
+    {
+        Schema schema = Schema.of(rulesVersion());
+        for (final Map.Entry<String, Codec<?>> entry : declared.entrySet())
+        {
+            schema = schema.with(entry.getKey(), entry.getValue());
+        }
+        return schema;
+    }
+
+    /** Returns the highest {@link Since} of all declared types, or {@link #logicVersion()} if that is higher. */
+    @Override
+    public final int rulesVersion()
+    {
+        isVersionKnown = true;
+        return declared.values().stream().mapToInt(Codec::highestVersion).reduce(logicVersion(), Math::max);
+    }
+
+    @Override
+    public final void onRulesVersion(final int version)
+    {
+        encoder.version = version;
+    }
+
+    /** Returns 1,023 KiB. The machine refuses a command with a longer reply or message. */
+    @Override
+    public final int maxReplyLength()
+    {
+        return Encoder.MAX_REPLY_LENGTH;
+    }
+
+    @Override
+    protected final void apply(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        final C command = decode(codecs.commands(), buffer, offset, length);
+        encoder.reply(codecs.replies(), apply(command, context.of(header)), reply);
+    }
+
+    @Override
+    protected final void onRefused(
+        final RefusedException refusal, final CommandHeader header, final DirectBuffer buffer, final int offset,
+        final int length, final Reply reply)
+    {
+        Envelope.putRefusal(refusal, reply);
+    }
+
+    @Override
+    protected final boolean query(
+        final long index, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        try
+        {
+            encoder.reply(codecs.replies(), query(decode(codecs.queries(), buffer, offset, length)), reply);
+        }
+        catch (final RefusedException refusal)
+        {
+            Envelope.putRefusal(refusal, reply);
+        }
+        return true;
+    }
+
+    private <T> T decode(final Codec<T> codec, final DirectBuffer buffer, final int offset, final int length)
+    {
+        try
+        {
+            return codec.decode(buffer, offset, length, encoder.version);
+        }
+        catch (final MalformedBytesException ex)
+        {
+            throw new Refused(Reason.MALFORMED, ex.reason());
+        }
+        catch (final RuntimeException ex)
+        {
+            // A codec for another format may let its parser's exception pass. No client may stop the cluster with that.
+            throw new Refused(Reason.MALFORMED, "the codec has thrown an exception");
+        }
+    }
+
+    @Override
+    protected final void applyTimer(final CommandHeader header, final long timerId)
+    {
+        applyTimer(timerId, context.of(header));
+    }
+
+    @Override
+    protected final void applySessionOpened(final long sessionId, final long clusterTimeNs)
+    {
+        applySessionOpened(sessionId, context.at(clusterTimeNs));
+    }
+
+    @Override
+    protected final void applySessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
+    {
+        applySessionClosed(sessionId, reason, context.at(clusterTimeNs));
+    }
+
+    @Override
+    protected final void applyNewTerm(final CommandHeader header)
+    {
+        applyNewTerm(context.of(header));
+    }
+
+    @Override
+    protected final void onEventRefused(
+        final RefusedException refusal, final Event event, final long id, final long clusterTimeNs)
+    {
+        onEventRefused(refusal, event, id, context.at(clusterTimeNs));
+    }
+}
