@@ -1,0 +1,81 @@
+package io.ukehi.benchmarks.cluster;
+
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+
+/** Clusters in this process and their clients, which take turns under load and are closed together. */
+final class LocalClusters implements AutoCloseable
+{
+    private final Path directory;
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    LocalClusters(final Path directory)
+    {
+        this.directory = directory;
+    }
+
+    /** The settings are the defaults, except what the operator changes. It must set the state machine. */
+    List<UkehiNode> launch(final int size, final UnaryOperator<NodeContext> settings) throws IOException
+    {
+        final Path logs = Files.createTempDirectory(directory, "ukehi-bench");
+        open.add(() -> IoUtil.delete(logs.toFile(), true));
+        final int[] ports = FreePorts.pick(2 * size);
+        final String members = IntStream.range(0, size)
+            .mapToObj(i -> i + 1 + "=localhost:" + ports[2 * i] + ":" + ports[2 * i + 1])
+            .collect(Collectors.joining(","));
+        final List<UkehiNode> nodes = new ArrayList<>();
+        for (int id = 1; id <= size; id++)
+        {
+            nodes.add(UkehiNode.launch(settings.apply(
+                new NodeContext().memberId(id).members(members).dataDirectory(logs.resolve("node-" + id)))));
+            open.add(nodes.getLast());
+        }
+        return nodes;
+    }
+
+    UkehiClient connect(final List<UkehiNode> cluster, final String sender)
+    {
+        final UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).useDriverInvoker(true)
+            .endpoints(cluster.getFirst().context().members().replaceAll(":\\d+(:\\d+)", "$1")).sender(sender));
+        open.add(client);
+        return client;
+    }
+
+    /** Returns the medians of the first load, of the second, and of their ratio. Each goes first in half the pairs. */
+    static double[] takeTurns(
+        final ClosedLoop first, final ClosedLoop second, final int pairs, final ToDoubleFunction<ClosedLoop> measure)
+    {
+        final double[][] results = new double[3][pairs];
+        for (int i = 0; i < pairs; i++)
+        {
+            for (final int side : new int[]{i % 2, 1 - i % 2})
+            {
+                results[side][i] = measure.applyAsDouble(0 == side ? first : second);
+            }
+            results[2][i] = results[1][i] / results[0][i];
+        }
+        return Stream.of(results).mapToDouble(values -> ClosedLoop.median(values, pairs)).toArray();
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(open.reversed());
+        open.clear();
+    }
+}
