@@ -32,6 +32,7 @@
         <module>engine</module>
         <module>integrations/micrometer</module>
         <module>integrations/spring-boot</module>
+        <module>src/examples</module>
         <module>src/packages</module>
         <module>benchmarks</module>
     </modules>

@@ -22,6 +22,7 @@
             <item name="Compare" href="compare.html"/>
             <item name="Coming from Aeron Cluster" href="aeron-cluster.html"/>
             <item name="Tutorial" href="tutorial.html"/>
+            <item name="A ledger on buffers" href="ledger.html"/>
             <item name="Test your state machine" href="test-your-machine.html"/>
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>

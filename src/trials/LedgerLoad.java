@@ -19,7 +19,7 @@ import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Transfers between random accounts of the tutorial's ledger, which must be empty: ACCOUNTS IN-FLIGHT... For each
+ * Transfers between random accounts of the manual's ledger, which must be empty: ACCOUNTS IN-FLIGHT... For each
  * number in flight it prints that number, transfers a second, and p50 and p99 in microseconds. It fails if the ledger
  * refuses a transfer, or if a balance at the end is not what the transfers add up to.
  */

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Transfers between 10,000 random accounts, in the tutorial's ledger and in TigerBeetle. Each has three members on three
+# Transfers between 10,000 random accounts, in the manual's ledger and in TigerBeetle. Each has three members on three
 # hosts, which share this machine's disk and CPUs, and has its log on disk before it answers. The work differs:
 # the ledger logs 104 bytes and changes two numbers in memory. TigerBeetle logs 128 bytes, checks that the transfer's id
 # is new, and stores the transfer with its indexes on disk.
@@ -16,7 +16,7 @@ accounts=10000
 batch=8189
 replicas=10.77.0.1:3000,10.77.0.2:3000,10.77.0.3:3000
 
-# The tutorial's commands, and the option that embedding.md advises for Linux.
+# The commands of ledger.md, and the option that embedding.md advises for Linux.
 classes="classes:$jar:$tree/engine/target/lib/*"
 "$jdk/bin/javac" -cp "$classes" -d classes "$tree"/engine/src/test/java/io/ukehi/example/Ledger{,Node}.java \
     "$trials/LedgerLoad.java" || { bad "the ledger does not compile"; exit; }

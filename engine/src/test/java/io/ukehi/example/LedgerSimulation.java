@@ -6,7 +6,7 @@ import io.ukehi.statemachine.StateMachine;
 import java.util.random.RandomGenerator;
 import org.agrona.MutableDirectBuffer;
 
-/** The ledger of the tutorial, and clients that open accounts, pay money in and transfer it. */
+/** The ledger of the manual, and clients that open accounts, pay money in and transfer it. */
 public final class LedgerSimulation implements SimApplication
 {
     private static final int ACCOUNTS = 8;

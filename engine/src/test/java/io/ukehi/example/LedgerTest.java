@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The tutorial's state machine by itself. */
+/** The ledger's state machine by itself. */
 class LedgerTest
 {
     private final Ledger ledger = new Ledger();

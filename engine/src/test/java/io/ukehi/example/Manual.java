@@ -61,7 +61,9 @@ public final class Manual
     /** Whether some code is a part of a class in this package, but for its indentation. */
     public static boolean isExcerpt(final String code)
     {
-        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example")))
+        try (Stream<Path> files = Stream.concat(
+            Files.list(Repository.ROOT.resolve("engine/src/test/java/io/ukehi/example")),
+            Files.walk(Repository.ROOT.resolve("src/examples/wallet/src")).filter(Files::isRegularFile)))
         {
             return files.anyMatch(file -> unindented(read(file)).contains(unindented(code)));
         }

@@ -1,0 +1,39 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent><groupId>io.ukehi</groupId><artifactId>ukehi-parent</artifactId><version>0.4.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+    <artifactId>ukehi-examples</artifactId>
+    <name>Ukehi examples</name>
+    <description>Compiles and tests the wallet in this build. The wallet's own pom.xml is for users, and needs an installed Ukehi.</description>
+
+    <properties>
+        <!-- Users copy the example, so it has the style that most Java programs have. -->
+        <checkstyle.skip>true</checkstyle.skip>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
+    <dependencies>
+        <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${spring-boot.version}</version></dependency>
+
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    </dependencies>
+
+    <build>
+        <sourceDirectory>wallet/src/main/java</sourceDirectory>
+        <testSourceDirectory>wallet/src/test/java</testSourceDirectory>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+                <!-- The classes of Spring have annotations whose own classes are optional. -->
+                <configuration><compilerArgs combine.children="append"><arg>-Xlint:-classfile</arg></compilerArgs></configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+                <configuration><workingDirectory>${project.basedir}/wallet</workingDirectory></configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>
