@@ -8,8 +8,6 @@
     <description>Compiles and tests the wallet in this build. The wallet's own pom.xml is for users, and needs an installed Ukehi.</description>
 
     <properties>
-        <!-- Users copy the example, so it has the style that most Java programs have. -->
-        <checkstyle.skip>true</checkstyle.skip>
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
@@ -17,6 +15,8 @@
     <dependencies>
         <dependency><groupId>io.ukehi</groupId><artifactId>ukehi-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
         <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${spring-boot.version}</version></dependency>
+        <!-- Without it, the compiler warns of the annotations in the classes of Micrometer and Spring. -->
+        <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version><scope>provided</scope></dependency>
 
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     </dependencies>
@@ -26,9 +26,8 @@
         <testSourceDirectory>wallet/src/test/java</testSourceDirectory>
         <plugins>
             <plugin>
-                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-                <!-- The classes of Spring have annotations whose own classes are optional. -->
-                <configuration><compilerArgs combine.children="append"><arg>-Xlint:-classfile</arg></compilerArgs></configuration>
+                <groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>
+                <configuration><sourceDirectories><sourceDirectory>${project.build.sourceDirectory}</sourceDirectory></sourceDirectories></configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>

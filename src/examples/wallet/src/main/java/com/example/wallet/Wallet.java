@@ -1,13 +1,22 @@
 package com.example.wallet;
 
 import io.ukehi.records.Tag;
-import io.ukehi.typed.*;
+import io.ukehi.typed.Context;
+import io.ukehi.typed.Refused;
+import io.ukehi.typed.Row;
+import io.ukehi.typed.Table;
+import io.ukehi.typed.TypedMachine;
 import java.time.Duration;
 import org.springframework.stereotype.Component;
 
 @Component
-class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result> {
-    sealed interface Command { String key(); }
+class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
+{
+    sealed interface Command
+    {
+        String key();
+    }
+
     @Tag(1) record Deposit(String key, String account, long amount) implements Command {}
     @Tag(2) record Transfer(String key, String from, String to, long amount) implements Command {}
     @Tag(3) record Hold(String key, String account, long amount, long ttlMs) implements Command {}
@@ -22,60 +31,87 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result> {
     private final Table<String, Account> accounts = table(1, String.class, Account.class);
     private final Table<Long, Hold> holds = table(2, Long.class, Hold.class);
 
-    @Override protected Result apply(Command command, Context context) {
-        return switch (command) {
+    @Override
+    protected Result apply(final Command command, final Context context)
+    {
+        return switch (command)
+        {
             case Deposit c -> change(c.account(), within(c.amount(), MAX_AMOUNT), 0);
-            case Transfer c -> {
+            case Transfer c ->
+            {
                 change(existing(c.from()), -within(c.amount(), MAX_AMOUNT), 0);
                 change(existing(c.to()), c.amount(), 0);  // A refusal here undoes the line above.
                 yield query(new Balance(c.from()));
             }
-            case Hold c -> {
+            case Hold c ->
+            {
                 context.schedule(context.index(), Duration.ofMillis(within(c.ttlMs(), MAX_TTL_MS)));
                 holds.put(context.index(), c);
                 change(existing(c.account()), -within(c.amount(), MAX_AMOUNT), c.amount());
                 yield new Result(context.index(), c.amount());
             }
-            case Capture c -> {
-                if (!context.cancel(c.holdId())) throw new Refused("NO_SUCH_HOLD");
+            case Capture c ->
+            {
+                if (!context.cancel(c.holdId()))
+                {
+                    throw new Refused("NO_SUCH_HOLD");
+                }
                 yield release(c.holdId(), existing(c.to()));
             }
         };
     }
 
-    @Override protected void applyTimer(long holdId, Context context) {
+    @Override
+    protected void applyTimer(final long holdId, final Context context)
+    {
         release(holdId, holds.get(holdId).orElseThrow().account());
     }
 
-    @Override protected Result query(Query query) {
-        return switch (query) {
+    @Override
+    protected Result query(final Query query)
+    {
+        return switch (query)
+        {
             case Balance q -> accounts.get(existing(q.account())).map(a -> new Result(a.available(), a.held())).get();
             case Totals q -> new Result(
                 accounts.ascending().stream().map(Row::value).mapToLong(a -> a.available() + a.held()).sum(), 0);
         };
     }
 
-    private Result release(long holdId, String to) {
-        Hold hold = holds.get(holdId).orElseThrow();
+    private Result release(final long holdId, final String to)
+    {
+        final Hold hold = holds.get(holdId).orElseThrow();
         holds.remove(holdId);
         change(hold.account(), 0, -hold.amount());
         return change(to, hold.amount(), 0);
     }
 
-    private Result change(String id, long available, long held) {
-        Account old = accounts.get(id).orElse(new Account(0, 0));
-        if (old.available() + available < 0) throw new Refused("INSUFFICIENT_FUNDS");
+    private Result change(final String id, final long available, final long held)
+    {
+        final Account old = accounts.get(id).orElse(new Account(0, 0));
+        if (old.available() + available < 0)
+        {
+            throw new Refused("INSUFFICIENT_FUNDS");
+        }
         accounts.put(id, new Account(old.available() + available, old.held() + held));
         return new Result(old.available() + available, old.held() + held);
     }
 
-    private String existing(String id) {
-        if (!accounts.contains(id)) throw new Refused("NO_SUCH_ACCOUNT");
+    private String existing(final String id)
+    {
+        if (!accounts.contains(id))
+        {
+            throw new Refused("NO_SUCH_ACCOUNT");
+        }
         return id;
     }
 
-    private static long within(long number, long max) {
-        if (number <= 0 || number > max) throw new Refused("BAD_REQUEST");
+    private static long within(final long number, final long max)
+    {
+        if (number <= 0 || number > max)
+        {
+            throw new Refused("BAD_REQUEST");
+        }
         return number;
     }
 }

@@ -4,7 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.example.wallet.Wallet.*;
+import com.example.wallet.Wallet.Balance;
+import com.example.wallet.Wallet.Capture;
+import com.example.wallet.Wallet.Command;
+import com.example.wallet.Wallet.Deposit;
+import com.example.wallet.Wallet.Hold;
+import com.example.wallet.Wallet.Query;
+import com.example.wallet.Wallet.Result;
+import com.example.wallet.Wallet.Totals;
+import com.example.wallet.Wallet.Transfer;
 import io.ukehi.once.RequestKey;
 import io.ukehi.typed.Refused;
 import io.ukehi.typed.TypedTester;
@@ -13,22 +21,26 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class WalletTest {
+class WalletTest
+{
     private final TypedTester<Command, Query, Result> wallet = TypedTester.of(Wallet::new);
 
     @BeforeEach
-    void openAccounts() {
+    void openAccounts()
+    {
         wallet.apply(new Deposit("d1", "alice", 100));
         wallet.apply(new Deposit("d2", "bob", 1));
     }
 
-    private String refusalOf(Command command) {
+    private String refusalOf(final Command command)
+    {
         return assertThrows(Refused.class, () -> wallet.apply(command)).getMessage();
     }
 
     @Test
-    void shouldTransferOnceWhenARequestIsRepeated() {
-        Transfer transfer = new Transfer("t1", "alice", "bob", 30);
+    void shouldTransferOnceWhenARequestIsRepeated()
+    {
+        final Transfer transfer = new Transfer("t1", "alice", "bob", 30);
         wallet.apply(RequestKey.of(transfer.key()), transfer);
         wallet.restart();
 
@@ -38,7 +50,8 @@ class WalletTest {
     }
 
     @Test
-    void shouldChangeNothingWhenACommandIsRefused() {
+    void shouldChangeNothingWhenACommandIsRefused()
+    {
         assertEquals("INSUFFICIENT_FUNDS", refusalOf(new Transfer("t1", "alice", "bob", 101)));
         assertEquals("INSUFFICIENT_FUNDS", refusalOf(new Transfer("t2", "alice", "alice", 101)));
         assertEquals("INSUFFICIENT_FUNDS", refusalOf(new Hold("h1", "alice", 101, 1000)));
@@ -51,8 +64,9 @@ class WalletTest {
     }
 
     @Test
-    void shouldReturnTheMoneyWhenAHoldExpires() {
-        long holdId = wallet.apply(new Hold("h1", "alice", 40, 3000)).value();
+    void shouldReturnTheMoneyWhenAHoldExpires()
+    {
+        final long holdId = wallet.apply(new Hold("h1", "alice", 40, 3000)).value();
         assertEquals(new Result(60, 40), wallet.query(new Balance("alice")));
 
         wallet.restart();
@@ -62,8 +76,9 @@ class WalletTest {
     }
 
     @Test
-    void shouldPayWhenAHoldIsCaptured() {
-        long holdId = wallet.apply(new Hold("h1", "alice", 40, 3000)).value();
+    void shouldPayWhenAHoldIsCaptured()
+    {
+        final long holdId = wallet.apply(new Hold("h1", "alice", 40, 3000)).value();
         assertEquals(new Result(41, 0), wallet.apply(new Capture("c1", holdId, "bob")));
 
         wallet.advance(Duration.ofSeconds(3));
@@ -71,7 +86,8 @@ class WalletTest {
     }
 
     @Test
-    void shouldStillReadOldLogsAndSnapshots() {
+    void shouldStillReadOldLogsAndSnapshots()
+    {
         wallet.checkSchema(Path.of("src/test/resources/wallet.schema"));
     }
 }
