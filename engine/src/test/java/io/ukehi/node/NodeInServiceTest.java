@@ -4,6 +4,7 @@ import io.ukehi.Await;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.ResourceBundle;
 import java.util.Set;
@@ -29,6 +30,7 @@ class NodeInServiceTest implements NodeListener, System.Logger
     private final List<Object> events = new CopyOnWriteArrayList<>();
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Set<String> threads = ConcurrentHashMap.newKeySet();
+    private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
     @TempDir
     private Path directory;
 
@@ -125,6 +127,22 @@ class NodeInServiceTest implements NodeListener, System.Logger
         }
     }
 
+    /** A full pipe blocks the logger and the error handler alike. */
+    @Test
+    void shouldServeWhileTheLoggerAndTheErrorHandlerAreStuck() throws Exception
+    {
+        written = new CompletableFuture<>();
+        try (UkehiNode node = UkehiNode.launch(context(1).errorHandler(error -> written.join())))
+        {
+            node.submit(new byte[1]).get();
+            Thread.sleep(Duration.ofNanos(EventThread.SLOW_NS).plusMillis(100));
+            node.takeSnapshot();
+            Await.await(() -> events.contains(node.counter(NodeCounters.Kind.SNAPSHOT_INDEX)));
+            assertEquals(CommandOutcome.COMMITTED, node.submit(new byte[1]).get().outcome());
+            written.complete(null);
+        }
+    }
+
     @Test
     void shouldWarnOfAMisspeltPropertyAndCountNoError()
     {
@@ -188,6 +206,7 @@ class NodeInServiceTest implements NodeListener, System.Logger
         final System.Logger.Level level, final ResourceBundle bundle, final String text, final Throwable thrown)
     {
         threads.add(Thread.currentThread().getName());
+        written.join();
         lines.add(level + " " + text);
     }
 

@@ -78,7 +78,7 @@ final class NodeAdmin
         if (AdminOperation.LIST_MEMBERS != operation && !(changes.isBusy() && request.equals(lastRequest)))
         {
             lastRequest = request;
-            events.info(request);
+            events.info(request.replaceAll("\\p{Cntrl}", " "));
         }
         if (replica.isRecovering())
         {

@@ -461,6 +461,10 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     @Override
     public void onClose()
     {
+        if (null != failure)
+        {
+            nodeEvents.awaitLogger();
+        }
         closePart(replica::stop);
         closePart(commands::close);
         closePart(admin::close);

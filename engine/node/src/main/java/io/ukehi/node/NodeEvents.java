@@ -11,7 +11,9 @@ import io.ukehi.raft.MemberState;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
@@ -46,9 +48,8 @@ final class NodeEvents implements AutoCloseable
         name = "member " + context.memberId() + (isAlone ? "" : ", group " + context.groupId());
         errorLines = new ErrorPrinter((text, error) -> log(Level.ERROR, text, withTrace(error)), clock);
         errorLines.prefix(isAlone ? "" : "group " + context.groupId() + ": ");
-        // A logger cannot log its own faults. The default handler prints them.
-        logThread = new EventThread(
-            context.threadName() + "-logger", "the logger of " + name, new ErrorLog(context.errorHandler()), clock);
+        logThread =
+            new EventThread(context.threadName() + "-logger", "the logger of " + name, this::onLoggerError, clock);
         for (final NodeListener listener : context.listeners())
         {
             recipients.add(new Recipient(listener, new EventThread(context.threadName() + "-listener",
@@ -60,6 +61,31 @@ final class NodeEvents implements AutoCloseable
     {
         logThread.start();
         recipients.forEach(recipient -> recipient.thread.start());
+    }
+
+    /**
+     * A logger cannot log its own faults, so the error handler gets them. But what blocks the logger, such as a full
+     * pipe, may block the handler too. So no other thread than the logger's calls it.
+     */
+    private void onLoggerError(final Throwable error)
+    {
+        history.add(EventLine.Level.ERROR, EventLine.describe(error));
+        if (logThread.isCurrent())
+        {
+            new ErrorLog(context.errorHandler()).onError(error);
+        }
+    }
+
+    /** Waits a moment for the logger, because a program may exit as soon as it learns that its node has failed. */
+    void awaitLogger()
+    {
+        final CompletableFuture<Void> written = new CompletableFuture<>();
+        logThread.post(EventThread.Kind.FAILURE, () -> written.complete(null));
+        final long deadlineNs = System.nanoTime() + EventThread.SLOW_NS;
+        while (!written.isDone() && deadlineNs - System.nanoTime() > 0)
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 
     /** A message that was written for operators needs no stack trace. */

@@ -59,6 +59,8 @@ final class EnvironmentSettings
                 }
             }
         }
+        // YAML reads "off" as false.
+        values.replace("ukehi.http.endpoint", "false", "off");
         return values;
     }
 

@@ -3,7 +3,6 @@ package io.ukehi.spring;
 import io.ukehi.node.NodeHealth;
 import io.ukehi.node.UkehiNode;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -18,7 +17,7 @@ record HealthReport(String status, Map<String, Object> details)
         final NodeHealth health = node.health();
         final Map<String, Object> details = new LinkedHashMap<>();
         details.put("member", node.context().memberId());
-        details.put("role", node.state().name().toLowerCase(Locale.ROOT));
+        details.put("role", node.state().name());
         details.put("leader", node.leaderId());
         if (health.isReady())
         {

@@ -64,6 +64,13 @@ class UkehiAutoConfigurationTest
     }
 
     @Test
+    void shouldUnderstandTheOffThatYamlHasMadeFalse()
+    {
+        member(1).withPropertyValues("ukehi.http.endpoint=false").run(context ->
+            assertEquals("off", context.getBean(UkehiNode.class).context().httpEndpoint()));
+    }
+
+    @Test
     void shouldRunANodeAndFailLivenessWhenItFails()
     {
         final List<Throwable> errors = new CopyOnWriteArrayList<>();

@@ -62,7 +62,11 @@ final class RoleReporter implements NodeListener
             warningNs = FIRST_WARNING_NS;
         }
         present = change;
-        printLeader();
+        // A healthy new member is doubtful only for a moment, so reportDelay prints that role if it lasts.
+        if (MemberState.DOUBTFUL != change.role())
+        {
+            printLeader();
+        }
     }
 
     private void printLeader()
@@ -79,6 +83,7 @@ final class RoleReporter implements NodeListener
     synchronized void reportDelay(final UkehiNode node)
     {
         final long nowNs = System.nanoTime();
+        printLeader();
         if (null == present)
         {
             if (nowNs - progressNs > PROGRESS_INTERVAL_NS && MemberState.RECOVERING == node.state())
