@@ -316,7 +316,7 @@ class ArchitectureTest
         noClasses().that().resideOutsideOfPackages(
             packageOf("node"), packageOf("client"), packageOf("internal.cli"), packageOf("internal.client"),
             packageOf("internal.security"), packageOf("internal.aeron"), packageOf("internal.http"),
-            packageOf("bridge"), packageOf("internal.tcp"))
+            packageOf("bridge"), packageOf("internal.tcp"), packageOf("testkit"))
             .and().doNotBelongToAnyOf(EventLine.class, EventHistory.class)
             .should().accessTargetWhere(describe("a clock is read", ArchitectureTest::isClockRead))
             .orShould().dependOnClassesThat()

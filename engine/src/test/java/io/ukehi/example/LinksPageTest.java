@@ -84,6 +84,8 @@ class LinksPageTest
         final Set<String> missing = new TreeSet<>();
         final Set<String> found = new TreeSet<>();
         Repository.sources("test").forEach(file -> found.add(file.getFileName().toString()));
+        found.addAll(List.of(Repository.ROOT.resolve("src/examples/wallet/src/test/java/com/example/wallet").toFile()
+            .list()));
         Manual.pages().forEach((page, text) ->
         {
             final Matcher test = TEST.matcher(text);

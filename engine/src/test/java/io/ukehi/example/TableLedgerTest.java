@@ -41,7 +41,8 @@ class TableLedgerTest
         final List<StateMachine> machines = List.of(new TableLedger(), new KvStateMachine());
         assertEquals(machines.getLast().stateCapacity(), machines.getFirst().stateCapacity());
         machines.forEach(machine -> machine.onMemoryPlan(3, 80 << 20));
-        assertEquals(machines.getLast().stateCapacity(), machines.getFirst().stateCapacity());
+        // Tables set 20 MiB aside for the changes of one command.
+        assertEquals(machines.getLast().stateCapacity() - (10 << 20), machines.getFirst().stateCapacity());
         machines.forEach(StateMachine::onStop);
     }
 

@@ -1,6 +1,7 @@
 package io.ukehi.example;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.Outcome;
 import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;
 import java.util.ArrayDeque;
@@ -22,6 +23,7 @@ public final class TopicLink
     private final UkehiClient source;
     private final UkehiClient target;
     private final Queue<Message> unsent = new ArrayDeque<>();
+    private boolean isInDoubt;
 
     private record Message(long number, UnsafeBuffer bytes)
     {
@@ -57,18 +59,21 @@ public final class TopicLink
             unsent.remove();
             workCount++;
         }
-        // The link needs no outcomes: the client sends each command until it is applied, or loses the name.
-        return workCount + target.poll((id, outcome, code, index, token, reply, offset, length) -> {});
+        workCount += target.poll((id, outcome, code, index, token, reply, offset, length) ->
+            isInDoubt |= Outcome.COMMITTED != outcome);
+        // The client sends each command until it is applied, or loses the name. Then sender() throws the reason.
+        if (isInDoubt)
+        {
+            isInDoubt = false;
+            target.sender();
+        }
+        return workCount;
     }
 
     private boolean isAccepted(final Message message)
     {
         final long result = target.offer(message.number, message.bytes, 0, message.bytes.capacity());
-        if (UkehiClient.NAME_LOST == result)
-        {
-            // This throws the reason.
-            target.sender();
-        }
+        isInDoubt |= UkehiClient.NAME_LOST == result;
         if (UkehiClient.MESSAGE_TOO_LARGE == result || UkehiClient.CLOSED == result)
         {
             throw new IllegalStateException("message " + message.number + " cannot be sent: code " + result);

@@ -49,8 +49,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.json.JSONObject;
@@ -132,8 +130,7 @@ class SecurityTest
     {
         return new ClientContext().embeddedDriver(true)
             .securityDirectoryName(null == name ? null : pki.of(name).toString())
-            .endpoints(IntStream.rangeClosed(1, cluster.size()).mapToObj(id -> id + "=localhost:" + clientPort(id))
-                .collect(Collectors.joining(",")));
+            .endpoints(cluster.members());
     }
 
     private ClientContext client(final String name, final int port)
@@ -306,12 +303,16 @@ class SecurityTest
         new KvClient(reader).put("other", "1");
     }
 
+    /** A member that has never been heard may be an older one. */
     @Test
     void shouldWriteNoNameWhileOlderMembersCanTakePart() throws Exception
     {
         final List<ClientIdentity> senders = new CopyOnWriteArrayList<>();
-        start(1, context -> secure(context).securityPlain(true)
+        cluster = own(new TestCluster(directory, 3)).settings(context -> secure(context).securityPlain(true)
+            .bootstrapTimeoutNs(TimeUnit.SECONDS.toNanos(1))
             .stateMachine((header, buffer, offset, length, reply) -> senders.add(header.client())));
+        cluster.start(1);
+        cluster.start(2);
         own(UkehiClient.connect(client("shop"))).request(new byte[1]);
         assertNull(senders.getFirst());
     }

@@ -208,6 +208,7 @@ class UpgradeTest
         final Path file = directory.resolve("ledger.schema");
         assertThrows(AssertionError.class, () -> TypedTester.of(Old::new).checkSchema(file));
         TypedTester.of(Old::new).checkSchema(file);
+        assertThrows(AssertionError.class, () -> TypedTester.of(New::new).checkSchema(file));
         TypedTester.of(New::new).checkSchema(file);
         assertThrows(AssertionError.class, () -> TypedTester.of(Old::new).checkSchema(file));
     }
