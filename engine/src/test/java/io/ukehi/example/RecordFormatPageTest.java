@@ -5,8 +5,12 @@ import io.ukehi.records.KeyCodec;
 import io.ukehi.records.Schema;
 import io.ukehi.records.Since;
 import io.ukehi.records.Tag;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,13 +36,15 @@ class RecordFormatPageTest
     }
 
     @Test
-    void shouldShowTheDescriptionOfTheSample()
+    void shouldShowTheDescriptionOfTheSample(@TempDir final Path directory) throws IOException
     {
         final String shown = PAGE.split("```text\n")[1].split("```")[0];
-        final Schema schema = Schema.of(1)
+        final Path file = Files.writeString(directory.resolve("wallet.schema"), shown);
+        Schema.of(1)
             .with("commands", Codec.of(Command.class))
-            .with("account keys", KeyCodec.of(String.class));
+            .with("account keys", KeyCodec.of(String.class))
+            .check(file);
 
-        assertEquals(shown, schema.toString().split("\n", 2)[1]);
+        assertEquals(shown, Files.readString(file).split("\n", 2)[1]);
     }
 }

@@ -76,13 +76,13 @@ final class CallbackContext implements Context
     @Override
     public <M> long push(final long sessionId, final MessageType<M> type, final M message)
     {
-        return services.push(sessionId, encoder.value, 0, encoder.message(type.codec, message));
+        return services.push(sessionId, encoder.value.bytes, 0, encoder.message(type.codec, message));
     }
 
     @Override
     public <M> long publish(final long topic, final MessageType<M> type, final M message)
     {
-        final long number = services.publish(topic, encoder.value, 0, encoder.message(type.codec, message));
+        final long number = services.publish(topic, encoder.value.bytes, 0, encoder.message(type.codec, message));
         if (Services.TOPIC_LIMIT == number)
         {
             throw TOPIC_LIMIT;

@@ -3,8 +3,9 @@ package io.ukehi.typed;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.table.RefusedException.Reason;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes what a machine writes, at the state machine version in force. Input of a client can make a value too long or
@@ -17,28 +18,36 @@ final class Encoder
 
     private static final Refused TOO_LONG = new Refused(Reason.REPLY_TOO_LONG, "");
 
-    final ExpandableArrayBuffer key = new ExpandableArrayBuffer();
+    final Scratch key = new Scratch();
     /** For a row's value, a message or the reply. */
-    final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
+    final Scratch value = new Scratch();
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
     int version;
     /** For the tester. Its message has names that can differ between builds, so it goes into no reply. */
-    IllegalArgumentException lastFailure;
+    RuntimeException lastFailure;
 
     /** Returns the length. The text {@code what} goes into replies, so it must never change. */
-    <T> int encode(final Codec<T> codec, final T object, final MutableDirectBuffer buffer, final String what)
+    <T> int encode(final Codec<T> codec, final T object, final Scratch scratch, final String what)
     {
         try
         {
-            return codec.encode(object, buffer, 0, version);
+            return scratch.used(codec.encode(object, scratch.cleared(), 0, version));
         }
-        catch (final IllegalArgumentException ex)
+        catch (final RuntimeException ex)
         {
             throw refusal(ex, what);
         }
     }
 
-    Refused refusal(final IllegalArgumentException cause, final String what)
+    /** Gives the codec only its own bytes, because a flyweight would read past the end of a short command. */
+    <T> T decode(final Codec<T> codec, final DirectBuffer buffer, final int offset, final int length)
+    {
+        view.wrap(buffer, offset, length);
+        return codec.decode(view, 0, length, version);
+    }
+
+    Refused refusal(final RuntimeException cause, final String what)
     {
         lastFailure = cause;
         return new Refused(Reason.NOT_ENCODABLE, what);
@@ -55,7 +64,7 @@ final class Encoder
         final int length = encode(codec, result, value, "the reply");
         final MutableDirectBuffer buffer = reply.buffer(checked(Envelope.HEAD_LENGTH + length));
         buffer.putByte(0, Envelope.VALUE);
-        buffer.putBytes(Envelope.HEAD_LENGTH, value, 0, length);
+        buffer.putBytes(Envelope.HEAD_LENGTH, value.bytes, 0, length);
         reply.length(Envelope.HEAD_LENGTH + length);
     }
 

@@ -49,15 +49,16 @@ public final class Table<K, V>
     /** Returns the value of a key, if the table has the key. */
     public Optional<V> get(final K key)
     {
-        final int length = rows.get(encoder.key, 0, encode(key), encoder.value, 0);
+        final int keyLength = encode(key);
+        final int length = encoder.value.used(rows.get(encoder.key.bytes, 0, keyLength, encoder.value.cleared(), 0));
         return Optional.ofNullable(
-            BufferTable.NOT_FOUND == length ? null : values.decode(encoder.value, 0, length, encoder.version));
+            BufferTable.NOT_FOUND == length ? null : encoder.decode(values, encoder.value.bytes, 0, length));
     }
 
     /** Returns whether the table has a key, without decoding its value. */
     public boolean contains(final K key)
     {
-        return BufferTable.NOT_FOUND != rows.valueLength(encoder.key, 0, encode(key));
+        return BufferTable.NOT_FOUND != rows.valueLength(encoder.key.bytes, 0, encode(key));
     }
 
     /**
@@ -70,13 +71,13 @@ public final class Table<K, V>
     {
         final int keyLength = encode(key);
         final int valueLength = encoder.encode(values, value, encoder.value, aValue);
-        return rows.put(encoder.key, 0, keyLength, encoder.value, 0, valueLength);
+        return rows.put(encoder.key.bytes, 0, keyLength, encoder.value.bytes, 0, valueLength);
     }
 
     /** Removes the row of a key, and returns whether there was one. */
     public boolean remove(final K key)
     {
-        return rows.remove(encoder.key, 0, encode(key));
+        return rows.remove(encoder.key.bytes, 0, encode(key));
     }
 
     /** Returns the row with the lowest key, unless the table is empty. */
@@ -113,7 +114,7 @@ public final class Table<K, V>
     DirectBuffer bytesOf(final K key)
     {
         final byte[] bytes = new byte[encode(key)];
-        encoder.key.getBytes(0, bytes);
+        encoder.key.bytes.getBytes(0, bytes);
         return new UnsafeBuffer(bytes);
     }
 

@@ -287,7 +287,7 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     {
         try
         {
-            return codec.decode(buffer, offset, length, encoder.version);
+            return encoder.decode(codec, buffer, offset, length);
         }
         catch (final MalformedBytesException ex)
         {

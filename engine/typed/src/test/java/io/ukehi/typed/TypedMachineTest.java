@@ -8,6 +8,7 @@ import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.StateMachineException;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.RefusedException.Reason;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +23,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -283,7 +283,7 @@ class TypedMachineTest
         final Throwable failure = CompletableFuture.runAsync(
             () -> machine.notes.get(new Key("z", 1)), task -> new Thread(task).start()).handle((no, ex) -> ex).join();
         assertTrue(failure.getCause() instanceof IllegalStateException);
-        assertEquals('a', machine.encoder.key.getByte(0));
+        assertEquals('a', machine.encoder.key.bytes.getByte(0));
     }
 
     private static class Echo<R, C> extends TypedMachine<C, Key, R>
@@ -312,34 +312,60 @@ class TypedMachineTest
         assertThrows(IllegalStateException.class, () -> tester.machine(Scripted.class).messages(2, Key.class));
     }
 
-    @Test
-    void shouldRefuseWhenACustomCodecLetsItsExceptionPass()
+    /** Like a codec for SBE, it skips bytes that have no value, throws what it likes, and reads without a length. */
+    private static final class Flyweight implements Codec<Long>
     {
-        final Codec<Long> fixed = new Codec<>()
+        @Override
+        public int encode(final Long value, final MutableDirectBuffer buffer, final int offset, final int version)
+        {
+            if (100 == value)
+            {
+                throw new IllegalStateException("too large for its field");
+            }
+            buffer.setMemory(offset, value < 0 ? Long.BYTES : 1, value.byteValue());
+            return Long.BYTES;
+        }
+
+        @Override
+        public Long decode(final DirectBuffer buffer, final int offset, final int length, final int version)
+        {
+            return buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
+        }
+    }
+
+    private static TypedTester<Long, Long, Long> withFlyweights()
+    {
+        final Flyweight codec = new Flyweight();
+        return TypedTester.of(() -> new TypedMachine<Long, Long, Long>(new Codecs<>(codec, codec, codec))
         {
             @Override
-            public int encode(final Long value, final MutableDirectBuffer buffer, final int offset, final int version)
+            protected Long apply(final Long command, final Context context)
             {
-                buffer.putLong(offset, value);
-                return Long.BYTES;
+                return command + 1;
             }
 
             @Override
-            public Long decode(final DirectBuffer buffer, final int offset, final int length, final int version)
+            protected Long query(final Long query)
             {
-                return new UnsafeBuffer(buffer, offset, length).getLong(0);
+                return -1L;
             }
-        };
-        final TypedTester<Long, Long, Long> custom = TypedTester.of(
-            () -> new TypedMachine<Long, Long, Long>(new Codecs<>(fixed, fixed, fixed))
-            {
-                @Override
-                protected Long apply(final Long command, final Context context)
-                {
-                    return command + 1;
-                }
-            });
+        });
+    }
+
+    @Test
+    void shouldRefuseWhenACustomCodecReadsPastTheCommandOrThrows()
+    {
+        final TypedTester<Long, Long, Long> custom = withFlyweights();
         assertEquals(2, custom.untyped().apply(new byte[3])[0]);
+        assertEquals(Reason.NOT_ENCODABLE, assertThrows(Refused.class, () -> custom.apply(99L)).reason());
+        assertEquals(8, custom.apply(7L));
+    }
+
+    @Test
+    void shouldLeaveNothingOfAQueryInTheBytesThatACustomCodecSkips()
+    {
+        final TypedTester<Long, Long, Long> custom = withFlyweights();
+        assertEquals(-1, custom.query(0L));
         assertEquals(8, custom.apply(7L));
     }
 }

@@ -88,7 +88,7 @@ public class WalletApplication
         return ask(new Totals());
     }
 
-    /** The answer is final: a request with this key that is still on its way will be refused. */
+    /** Within a day of the first attempt, the answer is final: a request that is still on its way is refused. */
     @RequestMapping(path = "/outcomes/{key}", method = {RequestMethod.GET, RequestMethod.DELETE})
     Response settle(@PathVariable final String key)
     {
