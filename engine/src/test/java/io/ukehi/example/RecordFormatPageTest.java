@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The samples of the page about the record format, and what the page says that they yield. */
@@ -39,11 +40,14 @@ class RecordFormatPageTest
     void shouldShowTheDescriptionOfTheSample(@TempDir final Path directory) throws IOException
     {
         final String shown = PAGE.split("```text\n")[1].split("```")[0];
-        final Path file = Files.writeString(directory.resolve("wallet.schema"), shown);
-        Schema.of(1)
-            .with("commands", Codec.of(Command.class))
-            .with("account keys", KeyCodec.of(String.class))
-            .check(file);
+        final Path file = directory.resolve("wallet.schema");
+        assertThrows(AssertionError.class, () ->
+        {
+            Schema.of(1)
+                .with("commands", Codec.of(Command.class))
+                .with("account keys", KeyCodec.of(String.class))
+                .check(file);
+        });
 
         assertEquals(shown, Files.readString(file).split("\n", 2)[1]);
     }

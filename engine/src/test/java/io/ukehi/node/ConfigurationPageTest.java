@@ -91,7 +91,7 @@ class ConfigurationPageTest
         {
             told.add(matcher.group(1));
         }
-        assertEquals(List.of("stateMachine", "commandListener", "errorHandler"), told);
+        assertEquals(List.of("stateMachine", "commandListener", "errorHandler", "logger", "listener"), told);
     }
 
     @Test
