@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
@@ -25,6 +26,15 @@ final class TesterRun
     /** Returns the mistake that the tester finds with random commands, or null. */
     static Throwable mistakeOf(final SimApplication application, final long seed)
     {
+        final Throwable mistake = run(application, seed, true);
+        // A state machine may answer no queries, although the simulated clients send some.
+        final boolean isUnsupported =
+            null != mistake && String.valueOf(mistake.getMessage()).endsWith(QueryCode.REJECTED_UNSUPPORTED.name());
+        return isUnsupported ? run(application, seed, false) : mistake;
+    }
+
+    private static Throwable run(final SimApplication application, final long seed, final boolean hasQueries)
+    {
         final SplittableRandom random = new SplittableRandom(seed);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[SimApplication.MAX_LENGTH]);
         try
@@ -34,7 +44,7 @@ final class TesterRun
             {
                 tester.apply(Arrays.copyOf(buffer.byteArray(), application.encodeCommand(random, buffer, 0)));
                 final int length = application.encodeQuery(random, buffer, 0);
-                if (SimApplication.NO_QUERIES != length)
+                if (hasQueries && SimApplication.NO_QUERIES != length)
                 {
                     tester.query(Arrays.copyOf(buffer.byteArray(), length));
                 }
