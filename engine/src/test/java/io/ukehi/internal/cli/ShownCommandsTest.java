@@ -1,8 +1,7 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.example.Manual;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvStateMachine;
@@ -33,6 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The commands in the manual's blocks succeed on a real cluster, in the order in which they stand. Only addresses and
@@ -105,6 +107,11 @@ class ShownCommandsTest
     /** What the reader has done before the command, as the text around it says. */
     private void prepare(final String command)
     {
+        if (command.equals("senders"))
+        {
+            UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(nodes[1].context().members())
+                .sender("fix-gateway-7")).close();
+        }
         if (command.equals("members remove 3"))
         {
             nodes[3].close();
