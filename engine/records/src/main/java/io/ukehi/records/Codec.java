@@ -48,7 +48,7 @@ public interface Codec<T>
 
     /**
      * Writes a value as a program of the given version would. So it leaves out the components that came later,
-     * whatever they contain. After an exception, the buffer's content from the offset on is undefined.
+     * even if they have values. After an exception, the buffer's content from the offset on is undefined.
      *
      * @param buffer  the destination. Pass an expandable buffer if you do not know a limit for the length.
      * @param version the state machine version, 0 or more. It may exceed {@link #highestVersion()}.

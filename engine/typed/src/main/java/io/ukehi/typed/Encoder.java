@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Encoder
 {
-    /** A node allows this length whatever its settings are, so all members refuse alike. */
+    /** No setting lowers this limit, so all members refuse the same replies. */
     static final int MAX_REPLY_LENGTH = 1023 * 1024;
 
     private static final Refused TOO_LONG = new Refused(Reason.REPLY_TOO_LONG, "");
