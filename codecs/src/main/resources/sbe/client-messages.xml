@@ -61,6 +61,7 @@
             <validValue name="REJECTED_KEYS_FULL" sinceVersion="6" description="Not applied: the table of request keys has no room for a new key">14</validValue>
             <validValue name="REJECTED_NUMBER_USED" sinceVersion="6" description="Not applied: the number is not above the last number that was applied for this sender">15</validValue>
             <validValue name="REJECTED_UNSUPPORTED" sinceVersion="6" description="Never sent: a client itself refuses request keys and names until all members know them">16</validValue>
+            <validValue name="COMMITTED_WITH_NUMBER" sinceVersion="6" description="As COMMITTED, for a kept reply of a named sender: the command's number, an int64, comes before the state machine's bytes and counts in the length. A client reports it as COMMITTED">17</validValue>
         </enum>
         <enum name="CommandKind" encodingType="int32" description="What a CommandRecord asks for. A client may send other kinds than PLAIN only after a ConnectReply has said that keys and names are AVAILABLE">
             <validValue name="PLAIN" description="A command; the user's bytes follow">0</validValue>
@@ -68,6 +69,7 @@
             <validValue name="SETTLE" sinceVersion="6" description="The final outcome of a request key; a SettleEntry follows">2</validValue>
             <validValue name="NUMBERED" sinceVersion="6" description="A numbered command of a named sender; a NumberedCommandEntry follows">3</validValue>
             <validValue name="REMOVE_SENDER" sinceVersion="6" description="Removes the sender whose name follows in ASCII. The reply is one byte, a SenderCode">4</validValue>
+            <validValue name="NEXT_NUMBER" sinceVersion="6" description="A command of a named sender whose number is one above the highest earlier number of that name; the user's bytes follow">5</validValue>
         </enum>
         <enum name="Availability" encodingType="uint8" description="Whether a cluster takes request keys and named senders">
             <validValue name="OLDER_MEMBER" description="No: a member runs 0.3.0 or before">0</validValue>
@@ -204,7 +206,7 @@
         <field name="reserved" id="6" type="int32" description="0"/>
     </sbe:message>
 
-    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. In the session of a named sender, the command's number comes before the state machine's bytes and counts in the length: an int64, 0 for a command without a number. No later version will add fields to this record">
+    <sbe:message name="ReplyRecord" id="41" blockLength="32" description="One reply within a Reply message; never sent by itself. The state machine's bytes follow, and zeros up to a multiple of 8 bytes. No later version will add fields to this record">
         <field name="sequence" id="1" type="int64" description="Number of the command in its session; 0 in a SESSION_LOST that answers no particular command"/>
         <field name="index" id="2" type="int64" description="Log index of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number after that of the session's last applied command"/>
         <field name="token" id="3" type="int64" description="Fencing token of the command; 0 if it was rejected. In the SESSION_LOST of a session that the state machine has closed: the number of the last message to the session"/>

@@ -158,6 +158,36 @@ class KeysAndNamesTest
     }
 
     @Test
+    void shouldKnowEachNumberWhetherOrNotTheCommandCarriesIt()
+    {
+        cluster.start().awaitLeader();
+        try (UkehiClient old = UkehiClient.connect(remote().sender("gateway")))
+        {
+            old.request(1, bytes("a"));
+            old.request(5, bytes("b"));
+            // Each of these follows the number before it, but not the highest one.
+            for (long used = 3; used <= 5; used++)
+            {
+                final long number = used;
+                assertThrows(CommandRejectedException.class, () -> old.request(number, bytes("used")));
+            }
+            old.request(bytes("without a number"));
+            assertEquals(5, old.sender().lastApplied());
+            assertEquals("4:c", text(old.request(6, bytes("c")).reply()));
+            assertEquals(6, old.sender().lastApplied());
+
+            try (UkehiClient next = UkehiClient.connect(remote().sender("gateway")))
+            {
+                final NumberedReply newest = next.sender().newestReplies().getLast();
+                assertEquals("6 4:c", newest.number() + " " + text(newest.reply()));
+                assertThrows(CommandRejectedException.class, () -> next.request(1, bytes("used")));
+                next.request(7, bytes("d"));
+                assertEquals(7, next.senders(TIMEOUT).getFirst().lastApplied());
+            }
+        }
+    }
+
+    @Test
     void shouldLeaveNoGapAndRemoveANameOnlyWhenItIsUnused()
     {
         final AsyncClient named = cluster.start(1).client(new ClientContext().sender("link"));

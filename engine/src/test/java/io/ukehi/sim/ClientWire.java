@@ -114,7 +114,7 @@ final class ClientWire
             sentSessionId = record.sessionId();
             final int headLength = switch (record.kind())
             {
-                case PLAIN -> 0;
+                case PLAIN, NEXT_NUMBER -> 0;
                 case KEYED -> 1 + (command[0] & 0xFF);
                 case NUMBERED -> Long.BYTES;
                 default -> command.length;

@@ -69,6 +69,8 @@ final class OnceMutants
                 "successor = isHeld || isForbidden && wasTaken() ? holder : null;", ""),
             new Mutant("a name's last number is applied again", 84, SESSION_APPLIER,
                 "number <= session.sender.lastNumber", "number < session.sender.lastNumber"),
+            new Mutant("a name's number is left out although it does not follow the last", 84, "client/SentNumbers",
+                "head.number() - 1 == highest", "head.number() > highest"),
             new Mutant("a name's last number is left out of a snapshot", 84, SENDERS,
                 "sender.lastNumber = in.nextLong();", "in.nextLong();"),
             new Mutant("a name's replies end with its session", 85, SENDERS,

@@ -25,6 +25,8 @@ final class HeldName implements Sender
 {
     private static final String AGAIN = ": connect again, and continue after the last applied number";
 
+    final SentNumbers numbers;
+
     private final String name;
     private final long holderId;
     private long expectedHolderId;
@@ -40,8 +42,9 @@ final class HeldName implements Sender
     private String loss;
     private String successor;
 
-    HeldName(final String name, final long holderId)
+    HeldName(final String name, final long holderId, final int maxOutstanding)
     {
+        numbers = new SentNumbers(maxOutstanding);
         this.name = name;
         this.holderId = holderId;
     }
@@ -106,6 +109,7 @@ final class HeldName implements Sender
         if (!wasTaken())
         {
             lastApplied.set(opened.lastNumber());
+            numbers.continueAfter(opened.lastNumber());
             nextInherited = opened.firstKept();
             lastInherited = opened.lastSequence();
             expectedHolderId = holderId;
@@ -196,9 +200,10 @@ final class HeldName implements Sender
         }
     }
 
-    /** @param number of a command that was applied; 0 if it has none. */
-    void onApplied(final long number)
+    /** A command of this client was applied, with or without a number. */
+    void onApplied(final long sequence)
     {
+        final long number = numbers.of(sequence);
         if (number > lastApplied.getPlain())
         {
             lastApplied.setRelease(number);

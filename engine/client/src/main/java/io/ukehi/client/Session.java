@@ -146,7 +146,7 @@ final class Session
         backoffMinNs = ctx.backoffMinNs();
         backoffMaxNs = ctx.backoffMaxNs();
         shutOuts = new ShutOuts(ctx);
-        name = null == ctx.sender() ? null : new HeldName(ctx.sender(), port.randomId());
+        name = null == ctx.sender() ? null : new HeldName(ctx.sender(), port.randomId(), maxOutstanding);
         confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         answeredNs = clock.nanoTime();
@@ -369,11 +369,12 @@ final class Session
             isHoldingInherited = false;
             holdRepliesFrom(0);
         }
-        if (!window.hasRoom(head.length() + length, windowLimit))
+        final CommandHead sentHead = null == name ? head : name.numbers.shorten(head);
+        if (!window.hasRoom(sentHead.length() + length, windowLimit))
         {
             return UkehiClient.BACK_PRESSURED;
         }
-        final int recordLength = CommandWindow.recordLength(head.length() + length);
+        final int recordLength = CommandWindow.recordLength(sentHead.length() + length);
         if (gatheredLength > 0 && gatheredLength + recordLength > longestMessage() && isHeldUp())
         {
             return UkehiClient.BACK_PRESSURED;
@@ -382,7 +383,11 @@ final class Session
         silences.onAccepted();
         final long sequence = window.next();
         head.stamp(port);
-        window.add(id, head, buffer, offset, length);
+        window.add(id, sentHead, buffer, offset, length);
+        if (null != name)
+        {
+            name.numbers.onAccepted(sequence, head.number());
+        }
         gatheredLength += recordLength;
         stats.accepted++;
         return baseId + sequence;
@@ -665,9 +670,17 @@ final class Session
         final ReplyCode code = CODES[reply.codeRaw()];
         switch (code)
         {
-            case COMMITTED, REPEATED -> onEnded(reply, code, Outcome.COMMITTED, buffer, offset, length);
+            case COMMITTED, REPEATED -> onEnded(reply, code, 0, buffer, offset, length);
+            case COMMITTED_WITH_NUMBER ->
+            {
+                if (length >= Long.BYTES)
+                {
+                    onEnded(reply, ReplyCode.COMMITTED, buffer.getLong(offset, LITTLE_ENDIAN),
+                        buffer, offset + Long.BYTES, length - Long.BYTES);
+                }
+            }
             case REJECTED_KEY_REUSED, REJECTED_KEY_BARRED, REJECTED_KEY_FORGOTTEN, REJECTED_KEYS_FULL,
-                REJECTED_NUMBER_USED -> onEnded(reply, code, Outcome.REJECTED, buffer, offset, length);
+                REJECTED_NUMBER_USED -> onEnded(reply, code, 0, buffer, offset, length);
             case SESSION_LOST ->
             {
                 return onSessionLost(reply, aeronSessionId);
@@ -694,34 +707,37 @@ final class Session
         return true;
     }
 
-    /** The session in the cluster has ended a command, and keeps this reply. */
+    /**
+     * The session in the cluster has ended a command, and keeps this reply.
+     *
+     * @param number that came with the reply; 0 if none did. The client knows the numbers of its own commands.
+     */
     private void onEnded(
         final ReplyRecordDecoder reply,
         final ReplyCode code,
-        final Outcome outcome,
+        final long number,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
-        final int numberLength = null == name ? 0 : Math.min(Long.BYTES, length);
-        final long number =
-            Long.BYTES == numberLength && ReplyCode.COMMITTED == code ? buffer.getLong(offset, LITTLE_ENDIAN) : 0;
         if (window.remove(reply.sequence()))
         {
             isAwaitingReply = false;
             obstacle = null;
             shutOuts.onCommitted();
             confirmations.onReply(length);
-            if (number > 0)
+            if (null != name && ReplyCode.COMMITTED == code)
             {
-                name.onApplied(number);
+                name.onApplied(reply.sequence());
             }
-            listeners.onReply(baseId + reply.sequence(), outcome, code, reply.index(), reply.token(),
-                buffer, offset + numberLength, length - numberLength);
+            final Outcome outcome =
+                ReplyCode.COMMITTED == code || ReplyCode.REPEATED == code ? Outcome.COMMITTED : Outcome.REJECTED;
+            listeners.onReply(
+                baseId + reply.sequence(), outcome, code, reply.index(), reply.token(), buffer, offset, length);
         }
         else if (null != name && name.isInheriting())
         {
-            name.onInherited(reply, number, buffer, offset + numberLength, length - numberLength);
+            name.onInherited(reply, number, buffer, offset, length);
             state = State.IN_DOUBT == state && !name.isInheriting() ? State.OPEN : state;
         }
         else

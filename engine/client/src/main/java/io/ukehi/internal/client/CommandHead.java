@@ -20,6 +20,9 @@ public final class CommandHead
     /** Of a command with neither key nor number. It must not be changed. */
     public static final CommandHead PLAIN = new CommandHead(0);
 
+    /** Of a command whose number is one above its sender's highest. It must not be changed. */
+    public static final CommandHead NEXT_NUMBER = new CommandHead(0).as(CommandKind.NEXT_NUMBER, 0);
+
     private static final int KEY_OFFSET = KeyedCommandEntryEncoder.BLOCK_LENGTH;
     private static final int FIRST_SENT_OFFSET = SettleEntryEncoder.firstSentNsEncodingOffset();
 

@@ -54,6 +54,9 @@ public final class EntryType
     /** As {@link #NAMED_SESSION_OPEN}, for a session that takes a sender's name. */
     public static final int SENDER_OPEN = 15;
 
+    /** As {@link #NUMBERED_COMMAND}, but without the number, which is one above the sender's last. */
+    public static final int NEXT_NUMBER_COMMAND = 16;
+
     private EntryType()
     {
     }

@@ -426,8 +426,9 @@ public final class CommandApplier
                 state.onEntryDone();
             }
             case EntryType.BARE_COMMAND -> applyBareCommand();
-            case EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.NUMBERED_COMMAND, EntryType.SETTLE,
-                EntryType.REMOVE_SENDER -> sessionApplier.applyCommand();
+            case EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.NUMBERED_COMMAND,
+                EntryType.NEXT_NUMBER_COMMAND, EntryType.SETTLE, EntryType.REMOVE_SENDER ->
+                sessionApplier.applyCommand();
             case EntryType.SESSION_OPEN, EntryType.NAMED_SESSION_OPEN -> sessionApplier.applyOpen();
             case EntryType.SENDER_OPEN -> sessionApplier.applySenderOpen();
             case EntryType.SESSION_CLOSE -> sessionApplier.applyClose();

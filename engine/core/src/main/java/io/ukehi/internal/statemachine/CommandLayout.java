@@ -12,11 +12,12 @@ import org.agrona.DirectBuffer;
 /**
  * The payloads of the entries that a session numbers. Each begins with a SessionCommandEntry:
  * <pre>
- *   SESSION_COMMAND    | session, sequence, first unanswered | command                    |
- *   KEYED_COMMAND      | session, sequence, first unanswered | key length | key | command |
- *   NUMBERED_COMMAND   | session, sequence, first unanswered | number | command           |
- *   SETTLE             | session, sequence, first unanswered | first sent | age | key     |
- *   REMOVE_SENDER      | session, sequence, first unanswered | name                       |
+ *   SESSION_COMMAND     | session, sequence, first unanswered | command                    |
+ *   KEYED_COMMAND       | session, sequence, first unanswered | key length | key | command |
+ *   NUMBERED_COMMAND    | session, sequence, first unanswered | number | command           |
+ *   NEXT_NUMBER_COMMAND | session, sequence, first unanswered | command                    |
+ *   SETTLE              | session, sequence, first unanswered | first sent | age | key     |
+ *   REMOVE_SENDER       | session, sequence, first unanswered | name                       |
  * </pre>
  */
 public final class CommandLayout
@@ -36,7 +37,7 @@ public final class CommandLayout
     public static boolean hasCommand(final int type)
     {
         return EntryType.SESSION_COMMAND == type || EntryType.KEYED_COMMAND == type ||
-            EntryType.NUMBERED_COMMAND == type;
+            EntryType.NUMBERED_COMMAND == type || EntryType.NEXT_NUMBER_COMMAND == type;
     }
 
     /** Bytes of a payload before the command, all of them if it has no command; or {@link #MALFORMED}. */
@@ -44,7 +45,7 @@ public final class CommandLayout
     {
         final int headLength = switch (type)
         {
-            case EntryType.SESSION_COMMAND -> BLOCK_LENGTH;
+            case EntryType.SESSION_COMMAND, EntryType.NEXT_NUMBER_COMMAND -> BLOCK_LENGTH;
             case EntryType.NUMBERED_COMMAND -> BLOCK_LENGTH + NumberedCommandEntryDecoder.BLOCK_LENGTH;
             case EntryType.KEYED_COMMAND -> length < KEY_OFFSET || 0 == buffer.getByte(offset + BLOCK_LENGTH) ?
                 MALFORMED : KEY_OFFSET + (buffer.getByte(offset + BLOCK_LENGTH) & 0xFF);

@@ -277,7 +277,9 @@ final class SessionApplier
         final boolean isApplied = switch (type)
         {
             case EntryType.SESSION_COMMAND -> applyPlain(session, 0, headLength);
-            case EntryType.NUMBERED_COMMAND -> applyNumbered(session, headLength);
+            case EntryType.NEXT_NUMBER_COMMAND ->
+                applyNumbered(session, null == session.sender ? 0 : session.sender.lastNumber + 1, headLength);
+            case EntryType.NUMBERED_COMMAND -> applyNumbered(session, numberInEntry(), headLength);
             case EntryType.KEYED_COMMAND -> keyApplier.applyCommand(session, headLength);
             default -> answer(session);
         };
@@ -308,10 +310,14 @@ final class SessionApplier
         return true;
     }
 
-    /** Returns whether the state machine has got the command. */
-    private boolean applyNumbered(final SessionState session, final int headLength)
+    private long numberInEntry()
     {
-        final long number = cursor.buffer().getLong(cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, LITTLE_ENDIAN);
+        return cursor.buffer().getLong(cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, LITTLE_ENDIAN);
+    }
+
+    /** Returns whether the state machine has got the command. */
+    private boolean applyNumbered(final SessionState session, final long number, final int headLength)
+    {
         if (null == session.sender || number <= session.sender.lastNumber)
         {
             session.keepRefusal(Verdict.NUMBER_USED, number);

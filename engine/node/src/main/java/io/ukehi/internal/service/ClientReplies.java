@@ -66,12 +66,6 @@ public abstract class ClientReplies implements ReplicaListener
         if (header.sessionId() > 0 && (isProposedHere || Role.LEADER == role))
         {
             Stage.APPLY.mark(header.index());
-            if (null != header.session() && null != header.session().sender())
-            {
-                // Only the kept reply has the sender's number.
-                frontend.get().reply(header.clientId(), header.correlationId(), kept.ofApplied(header));
-                return;
-            }
             frontend.get().reply(
                 header.clientId(), header.correlationId(), ReplyCode.COMMITTED, header.index(), header.fencingToken(),
                 reply, offset, length);

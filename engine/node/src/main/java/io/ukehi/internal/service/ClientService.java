@@ -62,7 +62,7 @@ public final class ClientService implements ClientHandler
     /** By the value of a {@link CommandKind}. */
     private static final int[] ENTRY_TYPES = {
         EntryType.SESSION_COMMAND, EntryType.KEYED_COMMAND, EntryType.SETTLE, EntryType.NUMBERED_COMMAND,
-        EntryType.REMOVE_SENDER};
+        EntryType.REMOVE_SENDER, EntryType.NEXT_NUMBER_COMMAND};
 
     private final Replica replica;
     private final Supplier<ClientFrontend> frontend;

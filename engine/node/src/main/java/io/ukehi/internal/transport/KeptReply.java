@@ -1,9 +1,10 @@
 package io.ukehi.internal.transport;
 
 import io.ukehi.codecs.client.ReplyCode;
-import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionState;
 import org.agrona.DirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /** The reply to a committed command, where its session keeps it. Reused, and valid until the next entry is applied. */
 public final class KeptReply
@@ -33,26 +34,31 @@ public final class KeptReply
         buffer = session.replyBuffer();
         offset = session.replyOffset(sequence);
         length = session.replyLength(sequence);
+        if (null != session.sender())
+        {
+            keepOrSkipNumber();
+        }
         return this;
     }
 
-    /** Points to the reply of the command that was just applied, with fewer reads than {@link #of}. Returns this. */
-    public KeptReply ofApplied(final EntryHeader header)
+    /** Only the next holder of a name needs a number, and only that of a command that was applied. */
+    private void keepOrSkipNumber()
     {
-        final SessionState session = header.session();
-        code = ReplyCode.COMMITTED;
-        index = header.index();
-        token = header.fencingToken();
-        buffer = session.replyBuffer();
-        offset = session.replyOffset(header.correlationId());
-        length = session.replyLength(header.correlationId());
-        return this;
+        if (ReplyCode.COMMITTED == code && 0 != buffer.getLong(offset, LITTLE_ENDIAN))
+        {
+            code = ReplyCode.COMMITTED_WITH_NUMBER;
+        }
+        else
+        {
+            offset += SessionState.NUMBER_LENGTH;
+            length -= SessionState.NUMBER_LENGTH;
+        }
     }
 
     /** Whether a session keeps the replies with a code. Any other code asks the client to send its command again. */
     static boolean isKept(final ReplyCode code)
     {
-        return ReplyCode.COMMITTED == code ||
+        return ReplyCode.COMMITTED == code || ReplyCode.COMMITTED_WITH_NUMBER == code ||
             code.value() >= ReplyCode.REPEATED.value() && code.value() <= ReplyCode.REJECTED_NUMBER_USED.value();
     }
 }
