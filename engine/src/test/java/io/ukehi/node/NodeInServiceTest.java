@@ -159,6 +159,21 @@ class NodeInServiceTest implements NodeListener, System.Logger
             "setting; the nearest is ukehi.witness.required"), linesWith("witnes."));
     }
 
+    @Test
+    void shouldNotCallAPropertyOfOurOwnToolsIgnored()
+    {
+        System.setProperty("ukehi.bench.defaults", "true");
+        try
+        {
+            UkehiNode.launch(context(1)).close();
+        }
+        finally
+        {
+            System.clearProperty("ukehi.bench.defaults");
+        }
+        assertEquals(List.of(), linesWith("ukehi.bench.defaults"));
+    }
+
     private void add(final Object event)
     {
         threads.add(Thread.currentThread().getName());

@@ -168,6 +168,7 @@ public final class ClusterBenchmark implements Callable<Integer>
             Objects.toString(ClusterBenchmark.class.getPackage().getImplementationVersion(), "(not packaged)");
         commandLine.getCommandSpec().version(version);
         commandLine.getSubcommands().values().forEach(command -> command.getCommandSpec().version(version));
+        NodeLogs.showOnlyProblems();
         Drivers.setProperties(0 == args.length || !commandLine.getSubcommands().containsKey(args[0]));
         System.exit(commandLine
             .setCaseInsensitiveEnumValuesAllowed(true)

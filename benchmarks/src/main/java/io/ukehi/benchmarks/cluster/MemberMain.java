@@ -12,6 +12,7 @@ final class MemberMain
 
     public static void main(final String[] args) throws Exception
     {
+        NodeLogs.showOnlyProblems();
         Drivers.setProperties(true);
         final EchoSystem system = Systems.named(args[0]);
         final int memberId = Integer.parseInt(args[1]);

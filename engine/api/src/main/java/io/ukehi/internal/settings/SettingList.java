@@ -22,8 +22,10 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Begins the names of a client's settings. All others belong to a node. */
     public static final String CLIENT_PREFIX = PREFIX + "client.";
 
-    /** Switches for Ukehi's own measurements and tests. */
-    private static final Set<String> SWITCHES = Set.of("ukehi.stages", "ukehi.coverage.marks");
+    /** Properties of Ukehi's own tools, measurements and tests. They have an effect, but are no settings. */
+    private static final Set<String> SWITCHES = Set.of(
+        "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", "ukehi.bench.defaults",
+        "ukehi.benchmark.dir");
 
     /** A name that differs from a setting's in more letters than this may be a program's own. */
     private static final int MAX_SLIPS = 2;
