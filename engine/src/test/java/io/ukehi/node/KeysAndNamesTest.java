@@ -22,6 +22,7 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,10 +30,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -184,6 +187,57 @@ class KeysAndNamesTest
                 next.request(7, bytes("d"));
                 assertEquals(7, next.senders(TIMEOUT).getFirst().lastApplied());
             }
+        }
+    }
+
+    @Test
+    void shouldSendNothingOfACommandWhoseRangeIsNotInItsBuffer()
+    {
+        cluster.start().awaitLeader();
+        try (UkehiClient client = UkehiClient.connect(remote().sender("gateway")))
+        {
+            final UnsafeBuffer buffer = new UnsafeBuffer(new byte[8]);
+            assertThrows(IndexOutOfBoundsException.class, () -> client.offer(1, buffer, 4, 8));
+            assertThrows(IndexOutOfBoundsException.class, () -> client.offer(buffer, 0, -1));
+            assertEquals("1:a", text(client.request(1, bytes("a")).reply()));
+            assertEquals(1, client.senders(TIMEOUT).getFirst().lastApplied());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldEndTheNameOfASenderWhoseAppliedCommandsWereLost() throws IOException
+    {
+        cluster = new TestCluster(directory, 1)
+            .settings(context -> context.stateMachine(new Counting()).sessionTimeout(Duration.ofSeconds(2)));
+        final Path data = directory.resolve("node-1");
+        final Path earlier = directory.resolve("earlier");
+        cluster.start(1);
+        try (UkehiClient client = UkehiClient.connect(remote().sender("gateway")))
+        {
+            client.request(1, bytes("a"));
+            cluster.stop(1);
+            try (Stream<Path> files = Files.walk(data))
+            {
+                for (final Path file : files.toList())
+                {
+                    Files.copy(file, earlier.resolve(data.relativize(file)));
+                }
+            }
+            cluster.start(1);
+            client.request(2, bytes("lost"));
+            cluster.stop(1);
+            Files.move(data, directory.resolve("later"));
+            Files.move(earlier, data);
+            cluster.start(1);
+
+            assertThrows(UkehiClientException.class, () -> client.request(3, bytes("c")));
+            final SenderException loss = assertThrows(SenderException.class, () -> client.request(4, bytes("d")));
+            assertTrue(loss.getMessage().contains("the cluster has lost commands"), loss.getMessage());
+        }
+        try (UkehiClient next = UkehiClient.connect(remote().sender("gateway")))
+        {
+            assertEquals(1, next.sender().lastApplied());
         }
     }
 

@@ -27,6 +27,7 @@ import io.ukehi.internal.client.ResponseHandler;
 import io.ukehi.internal.thread.CompiledApart;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -149,6 +150,8 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         {
             return UkehiClient.MESSAGE_TOO_LARGE;
         }
+        // If the copy failed later, the command would already have its place in the session.
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
         if (session.isNameLost())
         {
             return UkehiClient.NAME_LOST;

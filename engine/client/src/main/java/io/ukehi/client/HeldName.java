@@ -38,6 +38,9 @@ final class HeldName implements Sender
     /** The sequence numbers of the kept replies of earlier holders that have not come yet. */
     private long nextInherited = 1;
     private long lastInherited;
+    /** The command that the leader refuses because of a gap before it, and since when; 0 if there is none. */
+    private long gapSequence;
+    private long gapSinceNs;
     /** Why this client will never have the name; null while it may. */
     private String loss;
     private String successor;
@@ -157,6 +160,28 @@ final class HeldName implements Sender
         {
             lose("another cluster has replaced this client's own, and may lack commands that were applied" + AGAIN);
         }
+    }
+
+    /**
+     * The leader refuses the oldest unanswered command, because it lacks an earlier one.
+     *
+     * @return whether this leader has said so for a session timeout, which ends the name.
+     */
+    boolean onGapBefore(final long sequence, final long nowNs, final long timeoutNs)
+    {
+        gapSinceNs = sequence == gapSequence ? gapSinceNs : nowNs;
+        gapSequence = sequence;
+        if (nowNs - gapSinceNs < timeoutNs)
+        {
+            return false;
+        }
+        lose("the cluster has lost commands that it had applied, as recover-quorum can" + AGAIN);
+        return true;
+    }
+
+    void onTermOfLeader()
+    {
+        gapSequence = 0;
     }
 
     void onShutOut()

@@ -10,6 +10,7 @@ import io.ukehi.internal.client.Members;
 import io.ukehi.internal.client.OutstandingQueries;
 import io.ukehi.internal.client.RequestPublisher;
 import io.ukehi.internal.client.ResponseAdapter;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -71,6 +72,11 @@ final class Queries
         final Member member = isForLeader ? leader.member() : choose(memberId);
         final long nowNs = clock.nanoTime();
         final long refusal = refusalOf(member, length, nowNs);
+        if (refusal >= 0)
+        {
+            // If the copy failed later, a part of the message would already be in the stream.
+            Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        }
         final long result = refusal < 0 ?
             refusal : requests.query(member, lastCorrelationId + 1, consistency, maxLagNs, buffer, offset, length);
         if (result < 0)

@@ -300,18 +300,23 @@ final class Session
         if (!isGivenUp() && !isGone() && listeners.hasGivenUp() && nowNs - answeredNs >= timeoutNs &&
             (null == name || port.isReadOnly()))
         {
-            disown();
-            stats.sessionsLost++;
-            // Between two sessions of a name there is none to close.
-            state = NONE == id ? State.CLOSED : State.CLOSE_DUE;
-            closeDueNs = nowNs;
-            giveUpAll();
+            giveUpSession(nowNs);
         }
         else if (port.isReadOnly())
         {
             giveUpAll();
         }
         return count;
+    }
+
+    private void giveUpSession(final long nowNs)
+    {
+        disown();
+        stats.sessionsLost++;
+        // Between two sessions of a name there is none to close.
+        state = NONE == id ? State.CLOSED : State.CLOSE_DUE;
+        closeDueNs = nowNs;
+        giveUpAll();
     }
 
     /** Reports all commands in flight as unknown. */
@@ -550,6 +555,10 @@ final class Session
             // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
             doubt();
         }
+        if (null != name)
+        {
+            name.onTermOfLeader();
+        }
         window.rewind();
         confirmations.onTermOfLeader(window.firstUnanswered() > 1);
         openDueNs = nowNs;
@@ -700,7 +709,12 @@ final class Session
             {
                 if (leader.isFrom(aeronSessionId) && window.contains(sequence))
                 {
-                    onNotTaken(code, leaderId, clock.nanoTime());
+                    final long nowNs = clock.nanoTime();
+                    if (ReplyCode.REJECTED_OUT_OF_ORDER == code && sequence == window.firstUnanswered())
+                    {
+                        onAnsweredCommandMissing(sequence, nowNs);
+                    }
+                    onNotTaken(code, leaderId, nowNs);
                 }
             }
         }
@@ -761,6 +775,18 @@ final class Session
             return true;
         }
         return false;
+    }
+
+    /**
+     * The leader lacks a command that was answered. A former leader may say that for a moment. If it lasts, an operator
+     * has continued the cluster without that command, and a sender would wait for ever.
+     */
+    private void onAnsweredCommandMissing(final long sequence, final long nowNs)
+    {
+        if (null != name && !isGivenUp() && !isGone() && name.onGapBefore(sequence, nowNs, timeoutNs))
+        {
+            giveUpSession(nowNs);
+        }
     }
 
     /**

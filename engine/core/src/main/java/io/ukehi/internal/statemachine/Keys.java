@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  * Other entries do no work here.
  * <p>
  * <b>Absence.</b> A key that is not in the table was never applied, unless it was first sent before the newest key that
- * was forgotten, or before a restore or a recovery of the quorum. Both of these skip many terms.
+ * was forgotten, or before a restore or a recovery with new voters. Both of these skip many terms. The plain form of
+ * {@code recover-quorum} leaves no trace in the log, so this class cannot know what it has lost.
  * <p>
  * Duty-cycle thread.
  */
