@@ -186,6 +186,7 @@ class ServiceBridgeTest
         tester.apply(Arrays.copyOf(command.byteArray(), length));
     }
 
+    @Tag("long")
     @Test
     void shouldSurviveAFalseGatewayAndEndItsSessionsWhenNoOtherTakesThem()
     {
@@ -205,6 +206,7 @@ class ServiceBridgeTest
         assertEquals(List.of("open 1 ann", "close 1 TIMEOUT"), service().events);
     }
 
+    @Tag("long")
     @Test
     void shouldLoadAShortSnapshotOnTheNodesThreadAndALongOneOnItsOwn()
     {

@@ -191,6 +191,16 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         return null != senderName;
     }
 
+    /** Says how the digests of another member differ. Returns null if they are the same. */
+    String differenceTo(final MemberInMemory<?> other)
+    {
+        if (replica.engineDigest() != other.replica.engineDigest())
+        {
+            return "messages or timers differ";
+        }
+        return replica.stateDigest() == other.replica.stateDigest() ? null : "states differ";
+    }
+
     @Override
     public void onClaimed(final long ofClientId, final ClaimResult result, final SenderState sender)
     {

@@ -3,7 +3,6 @@ package io.ukehi.testkit;
 import io.ukehi.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -11,18 +10,16 @@ import java.util.function.Supplier;
  * is written, a snapshot is abandoned, and a follower that is behind loads one over its older state. The drill repeats
  * the test's steps on instances of its own, so it does not disturb the one that the test inspects.
  */
-final class SnapshotDrill<M extends StateMachine>
+final class SnapshotDrill
 {
     /** Many snapshots meet the rows that live only briefly. Few snapshots each stay open for many commands. */
     private static final List<Integer> SNAPSHOT_COUNTS = List.of(32, 2);
     /** A drill takes no further snapshots after these bytes, so that it stays quick for a large state. */
-    private static final long MAX_BYTES = 32 * 1024 * 1024;
+    static final long MAX_BYTES = 32 * 1024 * 1024;
 
-    private final Supplier<MemberInMemory<M>> starter;
-    /** The test's steps since the last drill. */
-    private final List<Consumer<MemberInMemory<M>>> steps = new ArrayList<>();
+    private final Supplier<MemberInMemory<?>> starter;
     /** The members that repeat the steps, one for each count of snapshots. */
-    private final List<MemberInMemory<M>> writers = new ArrayList<>();
+    private final List<MemberInMemory<?>> writers = new ArrayList<>();
 
     /** A snapshot, and the digest of the state that it should contain. */
     private record Taken(SnapshotRecords records, long digest)
@@ -43,18 +40,17 @@ final class SnapshotDrill<M extends StateMachine>
     }
 
     /** @param starter starts a member with an empty state. */
-    SnapshotDrill(final Supplier<MemberInMemory<M>> starter)
+    SnapshotDrill(final Supplier<MemberInMemory<?>> starter)
     {
         this.starter = starter;
     }
 
-    void remember(final Consumer<MemberInMemory<M>> step)
-    {
-        steps.add(step);
-    }
-
-    /** @throws AssertionError with the state machine's mistake. */
-    void run()
+    /**
+     * Repeats the steps since the last drill.
+     *
+     * @throws AssertionError with the state machine's mistake.
+     */
+    void run(final List<Step> steps)
     {
         for (int i = 0; i < SNAPSHOT_COUNTS.size(); i++)
         {
@@ -62,16 +58,15 @@ final class SnapshotDrill<M extends StateMachine>
             {
                 writers.add(starter.get());
             }
-            repeatSteps(writers.get(i), Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i))));
+            repeatSteps(steps, writers.get(i), Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i))));
             // The tester's members restart now, and all must have the same terms and indexes.
             writers.get(i).restart();
         }
-        steps.clear();
     }
 
-    private void repeatSteps(final MemberInMemory<M> writer, final int stride)
+    private void repeatSteps(final List<Step> steps, final MemberInMemory<?> writer, final int stride)
     {
-        final MemberInMemory<M> follower = starter.get();
+        final MemberInMemory<?> follower = starter.get();
         long bytes = 0;
         int to = 0;
         int from;
@@ -82,7 +77,7 @@ final class SnapshotDrill<M extends StateMachine>
             final SnapshotRecords records = SnapshotRecords.of(writer.machine);
             if (null == records)
             {
-                steps.subList(from, to).forEach(step -> step.accept(writer));
+                steps.subList(from, to).forEach(step -> step.runOn(writer));
             }
             else
             {
@@ -113,7 +108,7 @@ final class SnapshotDrill<M extends StateMachine>
 
     private String differenceInNewInstance(final Taken taken, final SnapshotRecords loaded)
     {
-        final MemberInMemory<M> empty = starter.get();
+        final MemberInMemory<?> empty = starter.get();
         final String difference = taken.differenceAfterLoading(loaded, empty.machine);
         empty.replica.stop();
         return difference;
@@ -130,14 +125,13 @@ final class SnapshotDrill<M extends StateMachine>
     }
 
     /** Applies steps while a task is open. The task must write the same state as if it had run without a pause. */
-    private void checkFreezing(
-        final Taken taken, final MemberInMemory<M> writer, final List<Consumer<MemberInMemory<M>>> nextSteps)
+    private void checkFreezing(final Taken taken, final MemberInMemory<?> writer, final List<Step> nextSteps)
     {
         final OpenSnapshot open = new OpenSnapshot(writer.machine);
         int done = 0;
         while (done < nextSteps.size() && writer.machine.isAppliedDuringSnapshot())
         {
-            nextSteps.get(done++).accept(writer);
+            nextSteps.get(done++).runOn(writer);
             open.step();
         }
         final SnapshotRecords records = open.finish();
@@ -155,6 +149,6 @@ final class SnapshotDrill<M extends StateMachine>
                 "the state machine returns true from isAppliedDuringSnapshot, but later commands change what its " +
                 "snapshot task writes (" + difference + "). Freeze the state in onTakeSnapshot until the task's close");
         }
-        nextSteps.subList(done, nextSteps.size()).forEach(step -> step.accept(writer));
+        nextSteps.subList(done, nextSteps.size()).forEach(step -> step.runOn(writer));
     }
 }

@@ -4,7 +4,6 @@ import io.ukehi.codecs.entry.KeyedCommandEntryEncoder;
 import io.ukehi.codecs.entry.NumberedCommandEntryEncoder;
 import io.ukehi.codecs.entry.SettleEntryEncoder;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.Verdict;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,25 +52,29 @@ public final class StateMachineTester<M extends StateMachine>
 
     /** The first one restarts from snapshots, the second one replays the whole log. */
     private final List<MemberInMemory<M>> members;
-    private final SnapshotDrill<M> drill;
+    /** The test's steps since the last restart. */
+    private final List<Step> steps = new ArrayList<>();
+    private final SnapshotDrill snapshotDrill;
+    private final LagDrill lagDrill;
 
     /** @param factory a supplier that returns a new state machine with an empty state at each call. */
     public StateMachineTester(final Supplier<M> factory)
     {
         Settings.checkJvm();
-        final long epochNs = ChronoUnit.NANOS.between(Instant.EPOCH, START);
-        final Supplier<MemberInMemory<M>> starter = () ->
-        {
-            final MemberInMemory<M> member = new MemberInMemory<>(factory, epochNs);
-            member.start();
-            return member;
-        };
-        members = List.of(starter.get(), starter.get());
-        drill = new SnapshotDrill<>(starter);
+        members = List.of(start(factory), start(factory));
+        snapshotDrill = new SnapshotDrill(() -> start(factory));
+        lagDrill = new LagDrill(StateMachineTester::start, factory::get);
         if (machine() == members.getLast().machine)
         {
             throw new IllegalArgumentException("the factory must make a new state machine at each call");
         }
+    }
+
+    private static <M extends StateMachine> MemberInMemory<M> start(final Supplier<M> factory)
+    {
+        final MemberInMemory<M> member = new MemberInMemory<>(factory, ChronoUnit.NANOS.between(Instant.EPOCH, START));
+        member.start();
+        return member;
     }
 
     /** Returns the state machine, so that the test can inspect it. Each {@link #restart()} creates a new one. */
@@ -150,7 +152,7 @@ public final class StateMachineTester<M extends StateMachine>
             throw new IllegalArgumentException("a sender's name has " + Sender.NAME_RULE + ": \"" + name + "\"");
         }
         members.getLast().takeName(name);
-        drill.remember(member -> member.takeName(name));
+        steps.add(Step.withoutReply(member -> member.takeName(name)));
         final List<NumberedReply> replies = members.getFirst().takeName(name).stream()
             .filter(kept -> Verdict.APPLIED == kept.verdict() && kept.number() > 0)
             .map(kept -> new NumberedReply(kept.number(), kept.index(), kept.token(), kept.reply())).toList();
@@ -198,7 +200,7 @@ public final class StateMachineTester<M extends StateMachine>
             return List.of(results.getLast().reply());
         });
         final byte[] copy = command.clone();
-        drill.remember(member -> member.apply(type, head, copy));
+        steps.add(member -> member.apply(type, head, copy).reply());
         return results.getFirst();
     }
 
@@ -216,6 +218,7 @@ public final class StateMachineTester<M extends StateMachine>
             throw new AssertionError("a query has changed the state machine's digest. In a cluster only one member " +
                 "gets a query, so onQuery must not change the state: send a command instead");
         }
+        lagDrill.remember(query);
         return answer;
     }
 
@@ -242,10 +245,10 @@ public final class StateMachineTester<M extends StateMachine>
         onAll(MemberInMemory::closeSession, "after the end of a session");
     }
 
-    private void onAll(final Consumer<MemberInMemory<M>> step, final String when)
+    private void onAll(final Consumer<MemberInMemory<?>> step, final String when)
     {
         members.forEach(step);
-        drill.remember(step);
+        steps.add(Step.withoutReply(step));
         compareStates(when);
     }
 
@@ -272,7 +275,8 @@ public final class StateMachineTester<M extends StateMachine>
      * <p>
      * Before that, the tester repeats the steps since the last restart on further instances, to test their snapshots.
      * Its writer refuses each record once, commands arrive while a task is open if the state machine allows that, and
-     * one instance loads each snapshot over its older state.
+     * instances that have missed some commands load a snapshot over their older state, and go on. These also get the
+     * test's newest queries, before and after each load.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */
@@ -280,7 +284,7 @@ public final class StateMachineTester<M extends StateMachine>
     {
         final long digest = machine().stateDigest();
         withSnapshots(this::compareSnapshots);
-        withSnapshots(drill::run);
+        withSnapshots(() -> snapshotDrill.run(steps));
         final boolean hasSnapshot = members.getFirst().takeSnapshot();
         members.forEach(MemberInMemory::restart);
         if (digest != members.getFirst().recoveredDigest)
@@ -291,6 +295,9 @@ public final class StateMachineTester<M extends StateMachine>
         }
         compareStates("after a restart");
         withSnapshots(this::compareSnapshots);
+        // Last, because the other checks can name a mistake more exactly.
+        withSnapshots(() -> lagDrill.run(steps));
+        steps.clear();
         return hasSnapshot;
     }
 
@@ -364,20 +371,15 @@ public final class StateMachineTester<M extends StateMachine>
 
     private static List<String> hex(final List<byte[]> messages)
     {
-        return messages.stream().map(bytes -> HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 64))).toList();
+        return messages.stream().map(LagDrill::hex).toList();
     }
 
     private void compareStates(final String when)
     {
-        final Replica first = members.getFirst().replica;
-        final Replica second = members.getLast().replica;
-        if (first.engineDigest() != second.engineDigest())
+        final String text = members.getFirst().differenceTo(members.getLast());
+        if (null != text)
         {
-            throw difference("messages or timers differ " + when);
-        }
-        if (first.stateDigest() != second.stateDigest())
-        {
-            throw difference("states differ " + when);
+            throw difference(text + " " + when);
         }
     }
 
