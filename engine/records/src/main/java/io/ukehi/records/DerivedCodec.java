@@ -27,15 +27,8 @@ class DerivedCodec<T> implements Codec<T>
         }
     };
 
-    /** The JIT compiles the method handles of each codec anew, so all users of a type share one codec. */
-    private static final ClassValue<Codec<?>> CODECS = new ClassValue<>()
-    {
-        @Override
-        protected Codec<?> computeValue(final Class<?> type)
-        {
-            return new DerivedCodec<>(Format.ofValues(type, MARKS), false);
-        }
-    };
+    private static final CodecCache CODECS =
+        new CodecCache(type -> new DerivedCodec<>(Format.ofValues(type, MARKS), false));
 
     final Format format;
     private final boolean isLenient;

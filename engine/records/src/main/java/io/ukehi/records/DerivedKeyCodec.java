@@ -5,14 +5,7 @@ import io.ukehi.internal.records.Format;
 /** The derived codec of a key. */
 final class DerivedKeyCodec<K> extends DerivedCodec<K> implements KeyCodec<K>
 {
-    private static final ClassValue<KeyCodec<?>> CODECS = new ClassValue<>()
-    {
-        @Override
-        protected KeyCodec<?> computeValue(final Class<?> type)
-        {
-            return new DerivedKeyCodec<>(Format.ofKeys(type, MARKS));
-        }
-    };
+    private static final CodecCache CODECS = new CodecCache(type -> new DerivedKeyCodec<>(Format.ofKeys(type, MARKS)));
 
     private DerivedKeyCodec(final Format format)
     {
