@@ -28,9 +28,13 @@ import java.util.TreeMap;
 public final class Schema
 {
     private final int version;
-    private final SortedMap<String, Codec<?>> codecs;
+    private final SortedMap<String, Use> codecs;
 
-    private Schema(final int version, final SortedMap<String, Codec<?>> codecs)
+    private record Use(Codec<?> codec, int since)
+    {
+    }
+
+    private Schema(final int version, final SortedMap<String, Use> codecs)
     {
         this.version = version;
         this.codecs = codecs;
@@ -61,6 +65,22 @@ public final class Schema
      */
     public Schema with(final String name, final Codec<?> codec)
     {
+        return with(name, codec, 0);
+    }
+
+    /**
+     * As {@link #with(String, Codec)}, for a codec that a later build has added, such as that of a new table.
+     *
+     * @param since the state machine version below which the program writes nothing with this codec.
+     * @throws IllegalArgumentException also if that version is negative, or higher than that of this schema.
+     */
+    public Schema with(final String name, final Codec<?> codec, final int since)
+    {
+        if (since < 0 || since > version)
+        {
+            throw new IllegalArgumentException("the codec of " + name + " comes with the version " + since +
+                ", but that must be from 0 to the state machine's rulesVersion(), which is " + version);
+        }
         if (!name.matches(Description.ROOT_NAME) || codecs.containsKey(name))
         {
             throw new IllegalArgumentException("the name \"" + name + "\" is invalid or taken: give each codec its " +
@@ -71,8 +91,8 @@ public final class Schema
             throw new IllegalArgumentException("the codec of " + name + " has the version " + codec.highestVersion() +
                 ", but the state machine has only " + version + ": raise its rulesVersion()");
         }
-        final SortedMap<String, Codec<?>> more = new TreeMap<>(codecs);
-        more.put(name, codec);
+        final SortedMap<String, Use> more = new TreeMap<>(codecs);
+        more.put(name, new Use(codec, since));
         return new Schema(version, more);
     }
 
@@ -139,8 +159,8 @@ public final class Schema
     private Description description()
     {
         final SortedMap<String, Optional<Format>> formats = new TreeMap<>();
-        codecs.forEach((name, codec) -> formats.put(
-            name, codec instanceof final DerivedCodec<?> derived ? Optional.of(derived.format) : Optional.empty()));
-        return Describer.describe(version, formats);
+        codecs.forEach((name, use) -> formats.put(
+            name, use.codec instanceof final DerivedCodec<?> derived ? Optional.of(derived.format) : Optional.empty()));
+        return Describer.describe(version, formats, name -> codecs.get(name).since);
     }
 }

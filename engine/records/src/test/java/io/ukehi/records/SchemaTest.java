@@ -109,7 +109,7 @@ class SchemaTest
     {
         expect(stored("Transfer", "Payment", "from:", "source:", "Kind", "Way", "CASH", "COINS", "Command", "Order"));
         expect(stored("version 1", "version 0", "    2: Hold since 1\n", "", "    3: WIRE since 1\n", "",
-            "    kinds: list<Kind> since 1\n", "", "key table 1: Key\n", ""));
+            "    kinds: list<Kind> since 1\n", ""));
         assertEquals(List.of(), Schema.of(2).with("commands", Codec.of(EvolutionTest.New.Command.class))
             .conflictsWith(Schema.of(0).with("commands", Codec.of(EvolutionTest.Old.Command.class)).toString()));
     }
@@ -181,12 +181,30 @@ class SchemaTest
     @Test
     void shouldNameChangedCodecs()
     {
-        expect(stored("key table 1", "key table 2"),
+        expect(stored("key table 1: Key", "key table 1: Key\nkey table 2: Key"),
             "The codec of table 2 was removed or renamed. Keep it under its name");
         expect(stored("key table 1", "value table 1"),
             "The codec of table 1 changed between Codec and KeyCodec, which write different bytes. Keep its kind");
         expect(stored("commands: Command", "commands: custom"),
             "The codec of commands was for custom and is now for Command. Keep its type");
+    }
+
+    @Test
+    void shouldNameANewCodecWithoutAHigherVersion()
+    {
+        final Codec<String> codec = Codec.of(String.class);
+        final String first = Schema.of(1).toString();
+        assertEquals(List.of("The codec of notes is new, but members of version 1 do not know it. Declare its table " +
+            "or its messages with since(2), or pass 2 to Schema.with"),
+            Schema.of(2).with("notes", codec, 1).conflictsWith(first));
+        final Schema second = Schema.of(2).with("notes", codec, 2);
+        assertTrue(second.toString().endsWith("value notes: string since 2\n"), second::toString);
+        assertEquals(List.of(), second.conflictsWith(first));
+        assertEquals(List.of(), second.conflictsWith(second.toString()));
+        assertEquals(List.of("The codec of notes came with version 2, but now claims 0. Keep its version"),
+            Schema.of(2).with("notes", codec).conflictsWith(second.toString()));
+        assertThrows(IllegalArgumentException.class, () -> second.with("later", codec, 3));
+        assertThrows(IllegalArgumentException.class, () -> second.with("earlier", codec, -1));
     }
 
     @Test
@@ -213,7 +231,7 @@ class SchemaTest
         assertTrue(text.contains("value queries: custom\nvalue replies: " + Samples.Transfer.class.getName()), text);
         assertTrue(text.contains("1: " + Transfer.class.getName()), text);
         assertEquals(List.of(), schema.conflictsWith(text));
-        assertEquals(List.of(), schema.conflictsWith(TEXT));
+        assertEquals(List.of(), schema.conflictsWith(text.replace(Transfer.class.getName(), "Transfer")));
     }
 
     @Test

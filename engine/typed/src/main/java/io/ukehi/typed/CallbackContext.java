@@ -76,13 +76,15 @@ final class CallbackContext implements Context
     @Override
     public <M> long push(final long sessionId, final MessageType<M> type, final M message)
     {
-        return services.push(sessionId, encoder.value.bytes, 0, encoder.message(type.codec, message));
+        return type.since.isInForce() ?
+            services.push(sessionId, encoder.value.bytes, 0, encoder.message(type.codec, message)) : 0;
     }
 
     @Override
     public <M> long publish(final long topic, final MessageType<M> type, final M message)
     {
-        final long number = services.publish(topic, encoder.value.bytes, 0, encoder.message(type.codec, message));
+        final long number = type.since.isInForce() ?
+            services.publish(topic, encoder.value.bytes, 0, encoder.message(type.codec, message)) : 0;
         if (Services.TOPIC_LIMIT == number)
         {
             throw TOPIC_LIMIT;

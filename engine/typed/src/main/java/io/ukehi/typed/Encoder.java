@@ -24,6 +24,8 @@ final class Encoder
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
     int version;
+    /** Whether the machine has told its highest version, which no declaration may raise from then on. */
+    boolean isVersionKnown;
     /** For the tester. Its message has names that can differ between builds, so it goes into no reply. */
     RuntimeException lastFailure;
 

@@ -11,9 +11,26 @@ import io.ukehi.records.Codec;
 public final class MessageType<M>
 {
     final Codec<M> codec;
+    final FirstVersion since;
 
-    MessageType(final Codec<M> codec)
+    MessageType(final Codec<M> codec, final FirstVersion since)
     {
         this.codec = codec;
+        this.since = since;
+    }
+
+    /**
+     * Marks messages that earlier builds of the program do not send. Call it where you declare the type. Below this
+     * state machine version no such message is sent, as on an old member: {@link EventContext#push} and
+     * {@link EventContext#publish} return 0.
+     *
+     * @param version 1 or more. It must never change.
+     * @return this.
+     * @throws IllegalStateException if the machine has started.
+     */
+    public MessageType<M> since(final int version)
+    {
+        since.set(version);
+        return this;
     }
 }

@@ -27,17 +27,38 @@ public final class Table<K, V>
     private final KeyCodec<K> keys;
     private final Codec<V> values;
     private final Encoder encoder;
+    private final FirstVersion since;
     private final String aKey;
     private final String aValue;
 
-    Table(final BufferTable rows, final KeyCodec<K> keys, final Codec<V> values, final Encoder encoder)
+    Table(
+        final BufferTable rows,
+        final KeyCodec<K> keys,
+        final Codec<V> values,
+        final Encoder encoder,
+        final FirstVersion since)
     {
         this.rows = rows;
         this.keys = keys;
         this.values = values;
         this.encoder = encoder;
+        this.since = since;
         this.aKey = "a key of table " + rows.number();
         this.aValue = "a value of table " + rows.number();
+    }
+
+    /**
+     * Marks a table that earlier builds of the program do not have. Call it where you declare the table. Below this
+     * state machine version the table stays empty, as on an old member: {@link #put} stores nothing.
+     *
+     * @param version 1 or more. It must never change.
+     * @return this.
+     * @throws IllegalStateException if the machine has started.
+     */
+    public Table<K, V> since(final int version)
+    {
+        since.set(version);
+        return this;
     }
 
     /** Returns the number of rows. */
@@ -69,6 +90,10 @@ public final class Table<K, V>
      */
     public boolean put(final K key, final V value)
     {
+        if (!since.isInForce())
+        {
+            return true;
+        }
         final int keyLength = encode(key);
         final int valueLength = encoder.encode(values, value, encoder.value, aValue);
         return rows.put(encoder.key.bytes, 0, keyLength, encoder.value.bytes, 0, valueLength);

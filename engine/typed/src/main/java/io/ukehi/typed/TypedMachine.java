@@ -58,9 +58,12 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
 
     private final CallbackContext context = new CallbackContext(services(), encoder);
     /** All codecs, by their names in the schema. */
-    private final SortedMap<String, Codec<?>> declared = new TreeMap<>();
+    private final SortedMap<String, Declared> declared = new TreeMap<>();
     private final Codecs<C, Q, R> codecs;
-    private boolean isVersionKnown;
+
+    private record Declared(Codec<?> codec, FirstVersion since)
+    {
+    }
 
     /**
      * Creates a machine with codecs that are derived from the type arguments of the subclass.
@@ -90,20 +93,21 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
 
     private Codecs<C, Q, R> declare(final Codecs<C, Q, R> given)
     {
-        declare("commands", given.commands());
-        declare("queries", given.queries());
-        declare("replies", given.replies());
+        final FirstVersion always = new FirstVersion(encoder);
+        declare("commands", given.commands(), always);
+        declare("queries", given.queries(), always);
+        declare("replies", given.replies(), always);
         return given;
     }
 
-    private void declare(final String name, final Codec<?> codec)
+    private void declare(final String name, final Codec<?> codec, final FirstVersion since)
     {
-        if (isVersionKnown)
+        if (encoder.isVersionKnown)
         {
             throw new IllegalStateException("the " + name + " are declared after the machine has told its version: " +
                 "declare them in a field initialiser or in the constructor");
         }
-        if (null != declared.putIfAbsent(name, Objects.requireNonNull(codec, name)))
+        if (null != declared.putIfAbsent(name, new Declared(Objects.requireNonNull(codec, name), since)))
         {
             throw new IllegalArgumentException("the " + name + " are declared twice: use another number");
         }
@@ -124,9 +128,10 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     protected final <K, V> Table<K, V> table(final int number, final KeyCodec<K> keys, final Codec<V> values)
     {
         final BufferTable rows = table(number);
-        declare("keys of table " + number, keys);
-        declare("values of table " + number, values);
-        return new Table<>(rows, keys, values, encoder);
+        final FirstVersion since = new FirstVersion(encoder);
+        declare("keys of table " + number, keys, since);
+        declare("values of table " + number, values, since);
+        return new Table<>(rows, keys, values, encoder, since);
     }
 
     /**
@@ -144,8 +149,9 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     /** As {@link #messages(int, Class)}, with the given codec. */
     protected final <M> MessageType<M> messages(final int number, final Codec<M> codec)
     {
-        declare("messages of type " + number, codec);
-        return new MessageType<>(codec);
+        final FirstVersion since = new FirstVersion(encoder);
+        declare("messages of type " + number, codec, since);
+        return new MessageType<>(codec, since);
     }
 
     /**
@@ -224,19 +230,20 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     public final Schema schema()
     {
         Schema schema = Schema.of(rulesVersion());
-        for (final Map.Entry<String, Codec<?>> entry : declared.entrySet())
+        for (final Map.Entry<String, Declared> entry : declared.entrySet())
         {
-            schema = schema.with(entry.getKey(), entry.getValue());
+            schema = schema.with(entry.getKey(), entry.getValue().codec, entry.getValue().since.get());
         }
         return schema;
     }
 
-    /** Returns the highest {@link Since} of all declared types, or {@link #logicVersion()} if that is higher. */
+    /** Returns the highest version of all declared types, tables and messages, and of {@link #logicVersion()}. */
     @Override
     public final int rulesVersion()
     {
-        isVersionKnown = true;
-        return declared.values().stream().mapToInt(Codec::highestVersion).reduce(logicVersion(), Math::max);
+        encoder.isVersionKnown = true;
+        return declared.values().stream().mapToInt(one -> Math.max(one.codec.highestVersion(), one.since.get()))
+            .reduce(logicVersion(), Math::max);
     }
 
     @Override

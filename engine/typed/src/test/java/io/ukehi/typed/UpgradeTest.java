@@ -6,7 +6,9 @@ import io.ukehi.records.Tag;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.table.RefusedException.Reason;
 import io.ukehi.testkit.StateMachineTester;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -211,5 +213,60 @@ class UpgradeTest
         assertThrows(AssertionError.class, () -> TypedTester.of(New::new).checkSchema(file));
         TypedTester.of(New::new).checkSchema(file);
         assertThrows(AssertionError.class, () -> TypedTester.of(Old::new).checkSchema(file));
+    }
+
+    /** The first build of another program. The second one notes its commands in a table and in messages. */
+    private static class Echo extends TypedMachine<Long, Long, Long>
+    {
+        @Override
+        protected Long apply(final Long command, final Context context)
+        {
+            return command;
+        }
+    }
+
+    private static final class NotingEcho extends Echo
+    {
+        private final Table<Long, Long> notes = table(1, Long.class, Long.class);
+        private final MessageType<Long> news = messages(1, Long.class);
+
+        NotingEcho since(final int version)
+        {
+            notes.since(version);
+            news.since(version);
+            return this;
+        }
+
+        @Override
+        protected Long apply(final Long command, final Context context)
+        {
+            assertTrue(notes.put(command, command));
+            assertEquals(notes.size(), context.push(context.sessionId(), news, command));
+            assertEquals(notes.size(), context.publish(7, news, command));
+            return command;
+        }
+    }
+
+    @Test
+    void shouldRefuseANewTableAndNewMessagesWithoutTheirVersion(@TempDir final Path directory) throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("echo.schema"), new Echo().schema().toString());
+        final String text =
+            assertThrows(AssertionError.class, () -> TypedTester.of(NotingEcho::new).checkSchema(file)).getMessage();
+        assertTrue(text.contains("values of table 1 is new") && text.contains("messages of type 1 is new"), text);
+        assertEquals(List.of(), new NotingEcho().since(1).schema().conflictsWith(Files.readString(file)));
+    }
+
+    @Test
+    void shouldLeaveANewTableEmptyAndSendNoNewMessagesBelowTheirVersion()
+    {
+        final Iterator<Echo> members = List.of(new Echo(), new NotingEcho().since(1)).iterator();
+        new StateMachineTester<>(() -> atVersionZero(members.next())).apply(Codec.of(Long.class).encode(5L));
+
+        final TypedTester<Long, Long, Long> upgraded = TypedTester.of(() -> new NotingEcho().since(1));
+        upgraded.apply(5L);
+        assertEquals(1, upgraded.machine(NotingEcho.class).notes.size());
+        assertThrows(IllegalStateException.class, () -> upgraded.machine(NotingEcho.class).since(2));
+        assertThrows(IllegalArgumentException.class, () -> new NotingEcho().since(0));
     }
 }

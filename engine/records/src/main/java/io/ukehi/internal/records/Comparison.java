@@ -42,6 +42,7 @@ public final class Comparison
                 ". A cluster never lowers its version, so keep it");
         }
         stored.roots.forEach(comparison::compareRoot);
+        current.roots.forEach(comparison::compareRootVersion);
         return List.copyOf(comparison.conflicts);
     }
 
@@ -60,6 +61,23 @@ public final class Comparison
         else if (before.isKey() != now.isKey())
         {
             conflicts.add(subject + " changed between Codec and KeyCodec, which write different bytes. Keep its kind");
+        }
+    }
+
+    private void compareRootVersion(final String name, final Root now)
+    {
+        final Root before = stored.roots.get(name);
+        if (null == before && now.since() <= stored.version)
+        {
+            final long since = Math.max(stored.version + 1, current.version);
+            conflicts.add("The codec of " + name + " is new, but members of version " + stored.version + " do not " +
+                "know it. Declare its table or its messages with since(" + since + "), or pass " + since +
+                " to Schema.with");
+        }
+        else if (null != before && before.since() != now.since())
+        {
+            conflicts.add("The codec of " + name + " came with version " + before.since() + ", but now claims " +
+                now.since() + ". Keep its version");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** Makes the {@link Description} of some formats. */
 public final class Describer
@@ -17,16 +18,20 @@ public final class Describer
     {
     }
 
-    /** @param formats the format of each codec by its name; empty for a codec that was not derived. */
-    public static Description describe(final int version, final Map<String, Optional<Format>> formats)
+    /**
+     * @param formats the format of each codec by its name; empty for a codec that was not derived.
+     * @param sinceOf the version from which the codec of a name is used.
+     */
+    public static Description describe(
+        final int version, final Map<String, Optional<Format>> formats, final ToIntFunction<String> sinceOf)
     {
         final Describer describer = new Describer();
         formats.values().stream().flatMap(Optional::stream).flatMap(format -> format.shape.declarations().stream())
             .forEach(shape -> describer.shapes.put(shape.type(), shape));
         final Description description = new Description(version);
         formats.forEach((name, derived) -> description.roots.put(name, derived
-            .map(format -> new Root(format.isKey, describer.type(format.shape)))
-            .orElse(new Root(false, Description.CUSTOM))));
+            .map(format -> new Root(format.isKey, describer.type(format.shape), sinceOf.applyAsInt(name)))
+            .orElse(new Root(false, Description.CUSTOM, sinceOf.applyAsInt(name)))));
         describer.shapes.values().forEach(
             shape -> description.declarations.put(describer.type(shape), describer.declaration(shape)));
         return description;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * key accounts: string
  * value commands: Command
+ * value notes: string since 1
  *
  * sealed Command
  *     1: Transfer
@@ -43,12 +44,13 @@ public final class Description
 
     private static final String HEADER =
         "# The types in the logs and snapshots of a Ukehi state machine. Schema.check writes this file.";
+    private static final String SINCE = "(?: since (\\d{1,10}))?";
     private static final Pattern VERSION = Pattern.compile("version (\\d{1,10})");
-    private static final Pattern ROOT = Pattern.compile("(key|value) (" + ROOT_NAME + "): (\\S+)");
+    private static final Pattern ROOT = Pattern.compile("(key|value) (" + ROOT_NAME + "): (\\S+)" + SINCE);
     private static final Pattern DECLARATION = Pattern.compile("(record|sealed|enum) (\\S+)");
-    private static final Pattern ENTRY = Pattern.compile(" +([^\\s:]+): (\\S+(?:(?<=,) \\S+)*)(?: since (\\d{1,10}))?");
+    private static final Pattern ENTRY = Pattern.compile(" +([^\\s:]+): (\\S+(?:(?<=,) \\S+)*)" + SINCE);
 
-    record Root(boolean isKey, String type)
+    record Root(boolean isKey, String type, long since)
     {
     }
 
@@ -103,8 +105,9 @@ public final class Description
     private Declaration add(final String line, final Declaration current)
     {
         final Matcher root = ROOT.matcher(line);
-        if (root.matches() && null == roots.put(root.group(2), new Root("key".equals(root.group(1)), root.group(3))))
+        if (root.matches() && !roots.containsKey(root.group(2)))
         {
+            roots.put(root.group(2), new Root("key".equals(root.group(1)), root.group(3), since(root.group(4))));
             return null;
         }
         final Matcher head = DECLARATION.matcher(line);
@@ -119,9 +122,18 @@ public final class Description
         {
             throw damaged("the line \"" + line + "\" is unknown or repeated");
         }
-        current.entries.add(
-            new Entry(entry.group(1), entry.group(2), null == entry.group(3) ? 0 : Long.parseLong(entry.group(3))));
+        current.entries.add(new Entry(entry.group(1), entry.group(2), since(entry.group(3))));
         return current;
+    }
+
+    private static long since(final String digits)
+    {
+        return null == digits ? 0 : Long.parseLong(digits);
+    }
+
+    private static String sinceText(final long since)
+    {
+        return 0 == since ? "" : " since " + since;
     }
 
     private void requireDeclared(final String type)
@@ -145,15 +157,15 @@ public final class Description
     public String toString()
     {
         final StringBuilder text = new StringBuilder(HEADER).append("\nversion ").append(version).append("\n\n");
-        roots.forEach((name, root) ->
-            text.append(root.isKey ? "key " : "value ").append(name).append(": ").append(root.type).append('\n'));
+        roots.forEach((name, root) -> text.append(root.isKey ? "key " : "value ").append(name).append(": ")
+            .append(root.type).append(sinceText(root.since)).append('\n'));
         declarations.forEach((name, declaration) ->
         {
             text.append('\n').append(declaration.kind).append(' ').append(name).append('\n');
             for (final Entry entry : declaration.entries)
             {
                 text.append("    ").append(entry.label).append(": ").append(entry.text)
-                    .append(0 == entry.since ? "" : " since " + entry.since).append('\n');
+                    .append(sinceText(entry.since)).append('\n');
             }
         });
         return text.toString();
