@@ -1,8 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
@@ -10,14 +7,27 @@ import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.table.RefusedException;
+import io.ukehi.typed.Context;
+import io.ukehi.typed.Refused;
+import io.ukehi.typed.Table;
+import io.ukehi.typed.TypedClient;
+import io.ukehi.typed.TypedMachine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Members with room for different numbers of timers refuse the same ones. */
 @Timeout(60)
@@ -96,6 +106,39 @@ class TimerLimitTest
             final CommandResult first = node.submit(new byte[1]).get();
             assertEquals(30, first.reply()[0]);
             assertEquals(2, first.index());
+        }
+    }
+
+    /** A command sets the timers from 0 up to its number, and notes that number. */
+    private static final class TypedAlarms extends TypedMachine<Long, Long, Long>
+    {
+        private final Table<Long, Long> notes = table(1, Long.class, Long.class);
+
+        @Override
+        protected Long apply(final Long count, final Context context)
+        {
+            notes.put(count, count);
+            LongStream.range(0, count).forEach(id -> context.schedule(id, Duration.ofDays(1)));
+            return notes.size();
+        }
+    }
+
+    @Test
+    void shouldRefuseAndUndoATypedCommandThatSetsATimerTooMany() throws Exception
+    {
+        final TypedAlarms machine = new TypedAlarms();
+        try (TestCluster cluster = cluster(1).settings(context -> context.stateMachine(machine).timerLimit(3)))
+        {
+            final TypedClient<Long, Long, Long> client = new TypedClient<>(cluster.start(1).client(), machine.codecs());
+            client.submit(2L).get();
+            final Refused refusal = (Refused)assertThrows(ExecutionException.class, client.submit(4L)::get).getCause();
+            assertEquals(RefusedException.Reason.TIMER_LIMIT, refusal.reason());
+            assertTrue(refusal.getMessage().contains(NodeContext.TIMER_LIMIT_PROP_NAME), refusal::getMessage);
+            assertEquals(2, client.submit(1L).get().value(), "the refused command has left no row");
+            awaitAll(cluster, NodeCounters.Kind.TIMER_COUNT, 2);
+            // A pending timer that is set again needs no room.
+            client.submit(3L).get();
+            awaitAll(cluster, NodeCounters.Kind.TIMER_COUNT, 3);
         }
     }
 
