@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.ukehi.Await;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.raft.MemberState;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +67,7 @@ class NodeInServiceTest implements NodeListener, System.Logger
         assertEquals(new RoleChange(MemberState.STOPPED, node.term(), -1), events.getLast());
         assertEquals(List.of("INFO member 1: leads in term " + node.term()), linesWith("leads"));
         assertEquals(Set.of("ukehi-node-1-listener", "ukehi-node-1-logger"), threads);
+        assertEquals(List.of(), linesWith("leadership"), "no operator has asked, and no member could take over");
     }
 
     @Test
@@ -75,6 +79,64 @@ class NodeInServiceTest implements NodeListener, System.Logger
             final NodeHealth health = node.health();
             assertTrue(health.isLive() && !health.isReady() && !health.reason().isEmpty(), health::toString);
         }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldLogWhyALeaderHandsOver() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 2).settings(context -> context.logger(this)))
+        {
+            final UkehiNode leader = cluster.start().awaitLeader();
+            final int id = leader.context().memberId();
+            TestCluster.put(leader, "a", "1");
+            leader.transferLeadership(id).get();
+            cluster.stop(id);
+            assertEquals(List.of("INFO member " + id + ": operator's request: transfer leadership " + id,
+                "INFO member " + id + ": hands over leadership, because it is closing"), linesWith("leadership"));
+        }
+    }
+
+    @Test
+    void shouldWarnOfAGroupThatHasLostItsData() throws Exception
+    {
+        final String members = NodeContext.membersOnFreePorts(1);
+        UkehiGroups.launch(id -> context(1).members(members).groups(2)).close();
+        final Path lost = directory.resolve("group-1");
+        IoUtil.delete(lost.toFile(), false);
+        Files.createDirectory(lost);
+        UkehiGroups.launch(id -> context(1).members(members).groups(2)).close();
+        assertEquals(1, linesWith("WARNING the directory " + lost + " has no data").size(), lines::toString);
+    }
+
+    /** The node reports a listener that takes a second, so waiting for itself or for the other one shows as errors. */
+    @Test
+    void shouldLetTheListenersOfAllGroupsCloseTheGroupsWithoutWaitingForThemselves() throws Exception
+    {
+        final String members = NodeContext.membersOnFreePorts(1);
+        final CompletableFuture<UkehiGroups> launched = new CompletableFuture<>();
+        final List<Thread> closers = new CopyOnWriteArrayList<>();
+        final Phaser bothHaveClosed = new Phaser(2);
+        final NodeListener closing = new NodeListener()
+        {
+            @Override
+            public void onRoleChange(final RoleChange change)
+            {
+                if (MemberState.STOPPED == change.role())
+                {
+                    launched.join().close();
+                    closers.add(Thread.currentThread());
+                    bothHaveClosed.arriveAndAwaitAdvance();
+                }
+            }
+        };
+        try (UkehiGroups groups = UkehiGroups.launch(id -> context(1).members(members).groups(2).listener(closing)))
+        {
+            launched.complete(groups);
+            groups.group(0).close();
+            Await.await(() -> 2 == closers.size() && closers.stream().noneMatch(Thread::isAlive));
+        }
+        assertEquals(List.of(), linesWith("takes more than a second"));
     }
 
     @ParameterizedTest

@@ -81,11 +81,17 @@ final class EmbeddedRequests
     /** Any thread: as {@link NodeAdmin#ask}. */
     CompletableFuture<AdminResult> ask(final AdminOperation operation, final int targetId, final String member)
     {
+        return ask((admin, answer) -> admin.ask(operation, targetId, member, answer));
+    }
+
+    /** Any thread: the duty cycle makes a call of {@link NodeAdmin}, whose answer completes the future. */
+    CompletableFuture<AdminResult> ask(final BiConsumer<NodeAdmin, NodeAdmin.Answer> request)
+    {
         final CompletableFuture<AdminResult> future = new CompletableFuture<>();
         asked.add(future);
         handOver((replica, admin) ->
         {
-            admin.ask(operation, targetId, member, (code, text) -> future.complete(new AdminResult(code, text)));
+            request.accept(admin, (code, text) -> future.complete(new AdminResult(code, text)));
             asked.remove(future);
         });
         return future;

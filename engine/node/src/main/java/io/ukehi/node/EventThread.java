@@ -62,7 +62,10 @@ final class EventThread
 
     void start()
     {
-        thread.start();
+        if (Thread.State.NEW == thread.getState())
+        {
+            thread.start();
+        }
     }
 
     void post(final Kind kind, final Runnable call)

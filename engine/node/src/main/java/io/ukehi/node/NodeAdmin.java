@@ -30,7 +30,7 @@ final class NodeAdmin
     }
 
     /** For {@link AdminOperation#TRANSFER_LEADERSHIP}: to the voter whose log is closest. */
-    public static final int ANYBODY = 0;
+    private static final int ANYBODY = 0;
 
     private final int nodeId;
     private final Replica replica;
@@ -96,6 +96,17 @@ final class NodeAdmin
             // ClientService lists the senders.
             case LIST_SENDERS, NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);
         }
+    }
+
+    /** Begins to transfer leadership because the node is being closed, which no operator has asked for. */
+    void handOverBeforeClose(final Answer answer)
+    {
+        final AdminCode code = transferTo(ANYBODY);
+        if (AdminCode.STARTED == code)
+        {
+            events.info("hands over leadership, because it is closing");
+        }
+        answer.onEnded(code);
     }
 
     private AdminCode transferTo(final int targetId)

@@ -21,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
  * Tells people and programs what happens to a node: it keeps each event for the status page, logs it, and passes it to
  * the listeners. Only the duty cycle reports roles, members and snapshots; any thread may report the rest.
  */
-final class NodeEvents implements AutoCloseable
+final class NodeEvents
 {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -57,6 +57,7 @@ final class NodeEvents implements AutoCloseable
         }
     }
 
+    /** Idempotent. */
     void start()
     {
         logThread.start();
@@ -240,12 +241,16 @@ final class NodeEvents implements AutoCloseable
         }
     }
 
+    boolean isListenerThread()
+    {
+        return recipients.stream().anyMatch(recipient -> recipient.thread.isCurrent());
+    }
+
     /** Delivers the last events. A listener that closes the node does not wait for listeners. */
-    @Override
-    public void close()
+    void close(final boolean isForListener)
     {
         recipients.forEach(recipient -> recipient.thread.end());
-        if (recipients.stream().noneMatch(recipient -> recipient.thread.isCurrent()))
+        if (!isForListener)
         {
             final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
             recipients.forEach(recipient -> recipient.thread.awaitEnd(deadlineNs));

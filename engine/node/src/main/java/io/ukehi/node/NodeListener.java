@@ -6,7 +6,8 @@ package io.ukehi.node;
  * Each listener has a thread of its own, which calls it in the order of the events. So a listener may block, and may
  * call or close the node, but the node may have moved on by the time of a call. The node reports an error if a listener
  * throws or takes longer than a second, and continues. If 1,024 events wait, the node drops older ones and reports
- * that. It never drops the newest event of a kind. {@link UkehiNode#close()} waits two seconds for the last calls.
+ * that. It never drops the newest event of a kind. {@link UkehiNode#close()} and {@link UkehiGroups#close()} wait two
+ * seconds for the last calls, unless a listener has called them.
  */
 public interface NodeListener
 {

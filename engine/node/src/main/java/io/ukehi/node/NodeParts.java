@@ -1,7 +1,6 @@
 package io.ukehi.node;
 
 import io.aeron.Aeron;
-import io.ukehi.codecs.client.AdminOperation;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.aeron.DropReason;
@@ -97,10 +96,16 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      */
     NodeParts(final NodeContext context, final SharedDriver shared)
     {
+        this(context, shared, new NodeEvents(context, SystemNanoClock.INSTANCE));
+    }
+
+    /** @param events those of this node, for a caller that has something to report before the parts exist. */
+    NodeParts(final NodeContext context, final SharedDriver shared, final NodeEvents events)
+    {
         this.context = context;
         this.layout = context.layout();
         this.shared = shared;
-        this.events = new NodeEvents(context, clock);
+        this.events = events;
         this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
         this.driver = new NodeDriver(
@@ -184,6 +189,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         try
         {
             driver.open(this::onConnected, aeron::closeLinks);
+            RecordLinkage.link();
             while (!opening.isDone())
             {
                 // A long log takes minutes, and the driver gives up a client that is silent for seconds.
@@ -300,8 +306,14 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     @Override
     public void close()
     {
+        close(events.isListenerThread());
+    }
+
+    /** @param isForListener whether a listener waits for this call, so that the call must not wait for listeners. */
+    void close(final boolean isForListener)
+    {
         shutdown.close();
-        events.close();
+        events.close(isForListener);
     }
 
     @Override
@@ -340,8 +352,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         {
             return;
         }
-        final CompletableFuture<AdminResult> begun =
-            requests.ask(AdminOperation.TRANSFER_LEADERSHIP, NodeAdmin.ANYBODY, "");
+        final CompletableFuture<AdminResult> begun = requests.ask(NodeAdmin::handOverBeforeClose);
         final long beganNs = clock.nanoTime();
         // Only the duty cycle knows the round trips, and it may be stuck.
         final AtomicLong timeoutNs = new AtomicLong(context.electionTimeoutMaxNs());

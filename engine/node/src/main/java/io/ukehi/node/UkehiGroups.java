@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -49,7 +50,9 @@ public final class UkehiGroups implements AutoCloseable
 {
     private final UkehiNode[] nodes;
     private final NodeParts[] parts;
-    private final ErrorLog errors;
+    private final NodeEvents[] events;
+    /** What the groups share reports its errors in the same way as the first group. */
+    private ErrorLog errors;
     /** The lock on the directory that contains the groups' directories; null with one group. */
     private FileStorage storage;
     private SharedDriver driver;
@@ -60,9 +63,7 @@ public final class UkehiGroups implements AutoCloseable
     {
         nodes = new UkehiNode[contexts.length];
         parts = new NodeParts[contexts.length];
-        // What the groups share reports its errors in the same way as the first group, once that exists.
-        errors = new ErrorLog(
-            error -> (null == parts[0] ? contexts[0].errorHandler() : parts[0].errors).onError(error));
+        events = new NodeEvents[contexts.length];
     }
 
     /**
@@ -119,6 +120,12 @@ public final class UkehiGroups implements AutoCloseable
     private void open(final NodeContext[] contexts)
     {
         final NodeContext first = contexts[0];
+        for (int id = 0; id < contexts.length; id++)
+        {
+            events[id] = new NodeEvents(contexts[id], SystemNanoClock.INSTANCE);
+            events[id].start();
+        }
+        errors = events[0].errors;
         storage = FileStorage.open(Path.of(first.dataDirectoryName()).toAbsolutePath().getParent());
         final boolean isNew = IdentityFile.isNew(storage);
         if (isNew)
@@ -130,7 +137,7 @@ public final class UkehiGroups implements AutoCloseable
             ThreadLocalRandom.current().nextLong() | 1);
         if (!isNew)
         {
-            Stream.of(contexts).forEach(UkehiGroups::checkDirectory);
+            Stream.of(contexts).forEach(this::checkDirectory);
         }
         // Each budget goes by the shared memory that is free before the driver takes any.
         Stream.of(contexts).forEach(NodeContext::budget);
@@ -144,7 +151,7 @@ public final class UkehiGroups implements AutoCloseable
         final List<ServedMember> served = new ArrayList<>();
         for (int id = 0; id < contexts.length; id++)
         {
-            parts[id] = new NodeParts(contexts[id], driver);
+            parts[id] = new NodeParts(contexts[id], driver, events[id]);
             served.add(new ServedNode(contexts[id], parts[id]));
         }
         http = ServedNode.open(first, new ServedGroups(served), security, errors);
@@ -152,7 +159,7 @@ public final class UkehiGroups implements AutoCloseable
     }
 
     /** A group without its data would start empty, while the other groups would make the member look complete. */
-    private static void checkDirectory(final NodeContext context)
+    private void checkDirectory(final NodeContext context)
     {
         final Path directory = Path.of(context.dataDirectoryName());
         if (Files.notExists(directory))
@@ -162,7 +169,7 @@ public final class UkehiGroups implements AutoCloseable
         }
         if (Files.notExists(directory.resolve(IdentityFile.FILE_NAME)))
         {
-            context.errorHandler().onError(new StorageException("the directory " + directory + " has no data, " +
+            events[context.groupId()].warn(new StorageException("the directory " + directory + " has no data, " +
                 "although this member has run before: the group begins like a member with a new disk"));
         }
     }
@@ -235,14 +242,22 @@ public final class UkehiGroups implements AutoCloseable
                 part.close();
             }
         }
-        atOnce(id -> nodes[id].close());
-        release();
+        // Other threads close the groups, and they cannot tell who waits for them.
+        final boolean isForListener = Stream.of(events).anyMatch(NodeEvents::isListenerThread);
+        atOnce(id -> parts[id].close(isForListener));
+        releaseShared();
     }
 
-    /** Closes what is open, after an error at the start too. */
-    private synchronized void release()
+    /** Closes what is open after an error at the start. */
+    private void release()
     {
         CloseHelper.closeAll(errors, parts);
+        releaseShared();
+        Stream.of(events).filter(Objects::nonNull).forEach(ofGroup -> ofGroup.close(false));
+    }
+
+    private synchronized void releaseShared()
+    {
         CloseHelper.closeAll(errors, http, driver, security, storage);
         security = null;
         http = null;
