@@ -127,8 +127,8 @@ class NodeContextTest
         final NodeContext context = good().members(members).conclude();
         assertEquals("0.0.0.0", context.listenAddress().host());
         // As long as no leader has written there who the members are, the list would be it.
-        assertThrows(ConfigurationException.class, context::checkReachable);
-        good().members("2=0.0.0.0:9002:9102").conclude().checkReachable();
+        assertThrows(ConfigurationException.class, () -> SettingsCheck.checkReachable(context));
+        SettingsCheck.checkReachable(good().members("2=0.0.0.0:9002:9102").conclude());
     }
 
     @Test

@@ -349,7 +349,7 @@ class SecurityTest
         final Aeron aeron = own(Aeron.connect(new Aeron.Context().aeronDirectoryName(files)));
         final DriverSecurity security =
             own(new DriverSecurity(pki.of("host1").toString(), 1, false, Throwable::printStackTrace));
-        final ClientFrontendConfig config = context.frontendConfig();
+        final ClientFrontendConfig config = context.parts.frontendConfig();
         final ClientFrontend frontend = own(
             new ClientFrontend(new AeronFrontendPort(aeron, config, security), config, new DropCounters(), security));
         final ClientIdentity[] owner = {null};

@@ -68,10 +68,10 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         this.errors = errors;
         this.drops = drops;
         this.clock = clock;
-        settings = context.driverSettings();
-        peersContext = context.peersContext();
+        settings = context.parts.driverSettings();
+        peersContext = context.parts.peersContext();
         this.memory = memory;
-        frontendConfig = context.frontendConfig();
+        frontendConfig = context.parts.frontendConfig();
         frontendConfig.requestPool = memory.requestPool;
         frontendConfig.replyPool = memory.replyPool;
         descriptors = FileDescriptors.of(settings, clock);

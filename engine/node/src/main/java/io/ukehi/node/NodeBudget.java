@@ -108,12 +108,12 @@ final class NodeBudget
         this.machine = machine;
         final long heap = machine.heap / context.groups();
         keysLimit = 0 != context.keysLimit() ? context.keysLimit() : Math.max(1, heap / 16 / MIB) * MIB;
-        final ClientFrontendConfig frontend = context.frontendConfig();
+        final ClientFrontendConfig frontend = context.parts.frontendConfig();
 
         final boolean isExternal = DriverMode.EXTERNAL == context.driverMode();
-        final long lengthPerPeer = context.groups() * context.peersContext().lengthPerPeer();
+        final long lengthPerPeer = context.groups() * context.parts.peersContext().lengthPerPeer();
         driverLength = isExternal ? 0 : SharedMemory.driverLength(context.groups() * context.sessionLimit());
-        membersLength = isExternal ? 0 : SharedMemory.membersLength(context.driverSettings(), lengthPerPeer);
+        membersLength = isExternal ? 0 : SharedMemory.membersLength(context.parts.driverSettings(), lengthPerPeer);
         streamsLength = isExternal ? 0 : streamsLength(frontend, lengthPerPeer);
         final long byStreams = isExternal ? Long.MAX_VALUE : ClientStreams.placesIn(streamsLength) / context.groups();
         clients = Math.clamp(Math.min(heap / 4 / CLIENT_LENGTH, byStreams), 1, context.sessionLimit());
@@ -232,7 +232,7 @@ final class NodeBudget
     {
         return 0 == streamsLength ? null : new ClientStreams(
             streamsLength, driverLength, context.groups() * clients,
-            Math.max(MAX_TERM_LENGTH, context.peersContext().bulkTermLength()),
+            Math.max(MAX_TERM_LENGTH, context.parts.peersContext().bulkTermLength()),
             reason -> errors.onError(new IllegalStateException("member " + context.memberId() + " " + reason)));
     }
 

@@ -1,18 +1,10 @@
 package io.ukehi.node;
 
-import io.aeron.CommonContext;
-import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.aeron.DriverSecurity;
-import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
-import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.http.HttpAddress;
-import io.ukehi.internal.http.HttpToken;
-import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.FreePorts;
-import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
@@ -21,20 +13,14 @@ import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.SettingsFile;
-import io.ukehi.internal.shm.MemberDriver;
 import io.ukehi.internal.snapshot.SnapshotConfig;
-import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageAccess;
 import io.ukehi.internal.transport.AeronPeersContext;
-import io.ukehi.internal.transport.ClientFrontendConfig;
-import io.ukehi.internal.transport.PeerEndpoint;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.statemachine.StateMachine;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 import org.agrona.Strings;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -796,7 +781,7 @@ public final class NodeContext
     }
 
     /** A node holds three segments in memory. Longer ones take longer to touch for the first time. */
-    private static final int SEGMENT_LENGTH_DEFAULT = 16 * 1024 * 1024;
+    static final int SEGMENT_LENGTH_DEFAULT = 16 * 1024 * 1024;
 
     public static final String SEGMENT_LENGTH_PROP_NAME = "ukehi.segment.length";
     static final Setting<Long> SEGMENT_LENGTH = ALL.size(
@@ -1292,19 +1277,12 @@ public final class NodeContext
         return settings.get(SECURITY_PLAIN);
     }
 
-    /**
-     * The length of the term buffers of the streams of entries, unless longer commands need more. It holds a window of
-     * 2 MiB. Aeron writes to the term buffers in turn, so longer ones would use the CPU's caches less well.
-     */
-    private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
-
-    /** Session time advances in steps, and a timeout must have several of them. */
-    private static final long MIN_SESSION_TIMEOUT_NS = 4 * Sessions.MAX_STEP_NS;
-
     /** See {@link StorageAccess}. */
     UnaryOperator<Storage> storageWrapper = UnaryOperator.identity();
-    private final Settings settings;
-    private List<NodeAddress> addresses = List.of();
+    final Settings settings;
+    final PartSettings parts = new PartSettings(this);
+    /** {@link SettingsCheck} finds them. */
+    List<NodeAddress> addresses = List.of();
     private StateMachine stateMachine;
     private CommandListener commandListener = (correlationId, outcome, index, token, reply, offset, length) -> {};
     private final ErrorHandler defaultErrorHandler = new ErrorPrinter(() -> System.err, System::nanoTime);
@@ -1313,7 +1291,7 @@ public final class NodeContext
     private System.Logger logger;
     private SettingsFile settingsFile;
     /** Whether the media driver's directory is the default one, which belongs to this member alone. */
-    private boolean isAeronDirectoryOwn;
+    boolean isAeronDirectoryOwn;
     private boolean isAgentInvoked;
     /** 0 until it is needed. Read once, because a container's limit may change. */
     private int cpus;
@@ -1410,18 +1388,7 @@ public final class NodeContext
         {
             throw new IllegalStateException("this context is concluded already: create a new one for each node");
         }
-        final List<String> problems = settings.problems();
-        concludeStorage(problems);
-        concludeReplication(problems);
-        concludeDriver(problems);
-        settings.check(!isHttpOn() || null != HttpAddress.parse(httpEndpoint(), 1), HTTP_ENDPOINT,
-            "HOST:PORT, HOST or " + HttpAddress.OFF, problems);
-        final List<String> wrong = new ArrayList<>();
-        HttpToken.read(httpToken(), wrong);
-        wrong.forEach(problem -> problems.add(HTTP_TOKEN_PROP_NAME + ": " + problem));
-        Settings.checkGiven(stateMachine, "stateMachine", problems);
-        Settings.checkGiven(commandListener, "commandListener", problems);
-        Settings.checkGiven(errorHandler, "errorHandler", problems);
+        final List<String> problems = new SettingsCheck(this).conclude();
         if (null != settingsFile)
         {
             settingsFile.locate(problems, System.getenv());
@@ -1440,82 +1407,13 @@ public final class NodeContext
         return this;
     }
 
-    private void concludeStorage(final List<String> problems)
-    {
-        if (Strings.isEmpty(dataDirectoryName()))
-        {
-            dataDirectoryName("ukehi-data" + File.separator + "node-" + memberId());
-        }
-        if (groups() > 1)
-        {
-            dataDirectoryName(dataDirectoryName() + File.separator + "group-" + groupId());
-        }
-        final Path directory = Path.of(dataDirectoryName());
-        settings.check(!Files.exists(directory) || Files.isDirectory(directory), DATA_DIR,
-            "a directory, or nothing yet", problems);
-        concludeMembers(Files.exists(directory.resolve(IdentityFile.FILE_NAME)), problems);
-        final long least = BitUtil.align(Math.clamp(maxCommandLength(), 1, MAX_LENGTH) + 8192L, 4096);
-        if (!settings.isSet(SEGMENT_LENGTH) && segmentLength() < least)
-        {
-            segmentLength(2 * SEGMENT_LENGTH_DEFAULT);
-        }
-        settings.check(segmentLength() >= least && 0 == (segmentLength() & 4095), SEGMENT_LENGTH,
-            "a multiple of 4096, " + least + " or more, to hold the longest command", problems);
-        settings.check(snapshotLagEntries() >= snapshotTailEntries(), SNAPSHOT_LAG_ENTRIES,
-            SNAPSHOT_TAIL_ENTRIES_PROP_NAME + " (" + snapshotTailEntries() + ") or more", problems);
-    }
-
-    private void concludeReplication(final List<String> problems)
-    {
-        settings.check(maxInflightLength() >= maxAppendLength(), MAX_INFLIGHT_LENGTH,
-            MAX_APPEND_LENGTH_PROP_NAME + " (" + maxAppendLength() + ") or more", problems);
-        settings.check(electionTimeoutMinNs() > heartbeatIntervalNs(), ELECTION_TIMEOUT_MIN,
-            "more than " + named(HEARTBEAT_INTERVAL), problems);
-        settings.check(electionTimeoutMaxNs() > electionTimeoutMinNs(), ELECTION_TIMEOUT_MAX,
-            "more than " + named(ELECTION_TIMEOUT_MIN), problems);
-        settings.check(0 == demotionTimeoutNs() || demotionTimeoutNs() > electionTimeoutMaxNs(), DEMOTION_TIMEOUT,
-            "0ns, or more than " + named(ELECTION_TIMEOUT_MAX), problems);
-        final long leaseNs = electionTimeoutMinNs() - readLeaseMarginNs();
-        settings.check(!readLease() || readLeaseMarginNs() > 0 && leaseNs > heartbeatIntervalNs(), READ_LEASE_MARGIN,
-            "more than 0 and less than " + named(ELECTION_TIMEOUT_MIN) + " less " + named(HEARTBEAT_INTERVAL) +
-            ", or no lease outlives a heartbeat", problems);
-    }
-
-    /** A setting and its value. */
-    private <T> String named(final Setting<T> setting)
-    {
-        return setting.property() + " (" + setting.printer().apply(settings.get(setting)) + ")";
-    }
-
-    private void concludeDriver(final List<String> problems)
-    {
-        if (isSecured())
-        {
-            settings.check(DriverMode.EXTERNAL != driverMode(), SECURITY_DIR,
-                "unset where " + DRIVER_MODE_PROP_NAME + " is EXTERNAL, since that driver would not encrypt", problems);
-            DriverSecurity.check(SECURITY_DIR_PROP_NAME, securityDirectoryName(), true, problems);
-        }
-        if (DriverMode.EXTERNAL == driverMode())
-        {
-            settings.check(!Strings.isEmpty(aeronDirectoryName()), AERON_DIR,
-                "the directory of a running media driver where " + DRIVER_MODE_PROP_NAME + " is EXTERNAL", problems);
-        }
-        else if (Strings.isEmpty(aeronDirectoryName()))
-        {
-            takenAeronDirectoryName(MemberDriver.directoryName(
-                CommonContext.getAeronDirectoryName(), clusterId(), groupId(), memberId(),
-                Path.of(dataDirectoryName())));
-            isAeronDirectoryOwn = true;
-        }
-    }
-
     /**
      * Returns the bytes of shared memory that the member's own media driver needs for the other members and for 128
      * clients. Use it to size a container, whose shared memory is limited.
      */
     public long sharedMemoryLength()
     {
-        return SharedMemory.neededLength(driverSettings(), groups() * peersContext().lengthPerPeer());
+        return SharedMemory.neededLength(parts.driverSettings(), groups() * parts.peersContext().lengthPerPeer());
     }
 
     /**
@@ -1554,92 +1452,6 @@ public final class NodeContext
             budget = new NodeBudget(this, NodeBudget.Machine.of(this));
         }
         return budget;
-    }
-
-    /** The settings of Raft, without the values that the member finds in its data directory or chooses at random. */
-    RaftConfig raftConfig()
-    {
-        final RaftConfig config = new RaftConfig(memberId());
-        config.address = new PeerEndpoint(memberId(), own().host(), own().peerPort()).address();
-        config.clientPort = own().clientPort();
-        config.maxCommandLength = maxCommandLength();
-        config.bootstrapTimeoutNs = bootstrapTimeoutNs();
-        config.witnessTimeoutNs = witnessTimeoutNs();
-        config.isWitnessRequired = witnessRequired();
-        config.priority = leaderPriority();
-        config.turn = groups() > 1 ? groupId() : -1;
-        config.demotionTimeoutNs = demotionTimeoutNs();
-        config.minVoters = demotionMinVoters();
-        config.electionTimeoutMinNs = electionTimeoutMinNs();
-        config.electionTimeoutMaxNs = electionTimeoutMaxNs();
-        config.heartbeatIntervalNs = heartbeatIntervalNs();
-        config.snapshotBytesPerSecond = snapshotTransferRate();
-        config.maxAppendBytes = maxAppendLength();
-        config.maxInflightBytes = maxInflightLength();
-        config.maxInflightMessages = maxInflightMessages();
-        config.isReadLease = readLease();
-        config.readLeaseMarginNs = readLeaseMarginNs();
-        config.repairTimeoutNs = repairTimeoutNs();
-        config.slowDiskThresholdNs = slowDiskThresholdNs();
-        config.slowDiskTimeoutNs = slowDiskTimeoutNs();
-        config.keys = new KeyTerms(budget().keysLimit, keysRetentionNs());
-        return config;
-    }
-
-    SnapshotPolicy snapshotPolicy()
-    {
-        return new SnapshotPolicy(
-            snapshotEntries(), snapshotLength(), snapshotIntervalNs(),
-            snapshotMinEntries(), snapshotTailEntries(), snapshotLagEntries(),
-            SnapshotPolicy.SLICE_LENGTH_DEFAULT)
-            .amortized((int)snapshotLogPercent(), snapshotLogMax())
-            .sparing(settings.isSet(SNAPSHOT_ENTRIES) ? 0 : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT)
-            .paced(snapshotWriteRate());
-    }
-
-    private SessionLimits sessionLimits()
-    {
-        return new SessionLimits(
-            sessionLimit(), Math.max(sessionTimeoutNs(), MIN_SESSION_TIMEOUT_NS),
-            sessionCommandLimit(), sessionReplyLength(), sessionInflightLength(), pushRetention(),
-            budget().keptRepliesLength);
-    }
-
-    ReplicaLimits replicaLimits()
-    {
-        return new ReplicaLimits(
-            applyLimit(), pendingLimit(), maxReplyLength(),
-            FencingToken.MAX_PART, sessionLimits(), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT,
-            pendingLength(), budget().timerLimit);
-    }
-
-    DriverSettings driverSettings()
-    {
-        return new DriverSettings(
-            memberId(), addresses().size() - 1, joining(), sessionLimit(), DriverMode.EXTERNAL == driverMode(),
-            DriverMode.INVOKER == driverMode(), aeronDirectoryName(), isAeronDirectoryOwn,
-            idleStrategyName()::newStrategy);
-    }
-
-    AeronPeersContext peersContext()
-    {
-        final int longest = MESSAGE_OVERHEAD + Math.max(maxCommandLength(), maxAppendLength());
-        return new AeronPeersContext(
-            new PeerEndpoint(memberId(), listen().host(), listen().peerPort()), streamGroup(),
-            Math.max(BULK_TERM_LENGTH, AeronPeersContext.termLengthFor(longest)));
-    }
-
-    ClientFrontendConfig frontendConfig()
-    {
-        final ClientFrontendConfig config = new ClientFrontendConfig(clusterId(), groupId(), memberId());
-        config.groupCount = groups();
-        config.ingressChannel = listen().clientChannel();
-        config.ingressStreamId = GroupStreams.of(streamGroup(), ClientFrontendConfig.INGRESS_STREAM_ID);
-        config.isIpcIngress = ipcIngress();
-        config.sessionTimeoutNs = sessionTimeoutNs();
-        config.maxCommandLength = maxCommandLength();
-        config.maxReplyLength = maxReplyLength();
-        return config;
     }
 
     /** Sets the directory that the node really uses for its media driver. It may differ from the default. */
@@ -1754,44 +1566,6 @@ public final class NodeContext
     String threadName()
     {
         return "ukehi-node-" + memberId() + (1 == groups() ? "" : "-group-" + groupId());
-    }
-
-    /** @param hasLog whether there is a log. It has the members' addresses, and the list tells only where to listen. */
-    private void concludeMembers(final boolean hasLog, final List<String> problems)
-    {
-        final List<String> wrong = new ArrayList<>();
-        final String list = Objects.toString(members(), "");
-        addresses = hasLog ? NodeAddress.parseUnreachable(list, wrong) : NodeAddress.parse(list, wrong);
-        wrong.forEach(problem -> problems.add(MEMBERS_PROP_NAME + ": " + problem));
-        settings.check(addresses.size() <= MAX_MEMBERS, MEMBERS, "1 to " + MAX_MEMBERS + " members", problems);
-        settings.check(!wrong.isEmpty() || null != own(), MEMBER_ID,
-            "one of those in " + MEMBERS_PROP_NAME + " (" + members() + ")", problems);
-        if (!Strings.isEmpty(listenHost()))
-        {
-            listenHost("*".equals(listenHost()) ? "0.0.0.0" : listenHost());
-            settings.check(NodeAddress.isHost(listenHost()), LISTEN_HOST,
-                "a host or an address without a port, or 0.0.0.0 for all of this machine", problems);
-        }
-    }
-
-    /**
-     * Checks that other members can reach all addresses, because they are written into the log when a cluster begins.
-     *
-     * @throws ConfigurationException if a member of a larger cluster cannot be reached at its address.
-     */
-    void checkReachable()
-    {
-        final List<String> problems = new ArrayList<>();
-        addresses.forEach(member -> member.checkReachable(problems));
-        if (!problems.isEmpty() && (addresses.size() > 1 || joining()))
-        {
-            throw new ConfigurationException(problems);
-        }
-    }
-
-    List<NodeAddress> addresses()
-    {
-        return addresses;
     }
 
     NodeAddress own()

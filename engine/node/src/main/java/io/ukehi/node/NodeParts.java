@@ -109,7 +109,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         this.errors = events.errors;
         this.storage = new NodeStorage(context, clock, errors);
         this.driver = new NodeDriver(
-            context.driverSettings(), context.peersContext().lengthPerPeer(), shared, context.groupId(),
+            context.parts.driverSettings(), context.parts.peersContext().lengthPerPeer(), shared, context.groupId(),
             layout.isWaiting() ? sleeper : null, errors, clock);
         this.aeron = new NodeAeron(context, driver, new ClientMemory(context, shared, errors), errors, drops, clock);
         this.commands = new EmbeddedCommands(

@@ -37,8 +37,8 @@ final class NodeReplica
         replica = new Replica(
             storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
-            context.stateMachine(), context.replicaLimits(), events)
-            .snapshots(storage.snapshots, context.snapshotPolicy());
+            context.stateMachine(), context.parts.replicaLimits(), events)
+            .snapshots(storage.snapshots, context.parts.snapshotPolicy());
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,
@@ -46,9 +46,9 @@ final class NodeReplica
         replica.cluster(storage.directory.cluster(), reporter);
         if (0 == raft.configurationIndex())
         {
-            context.checkReachable();
+            SettingsCheck.checkReachable(context);
         }
-        if (!context.joining() && 1 == context.addresses().size())
+        if (!context.joining() && 1 == context.addresses.size())
         {
             reporter.onLoneSettings(raft.configuration());
         }

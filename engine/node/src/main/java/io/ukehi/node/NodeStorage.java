@@ -104,7 +104,7 @@ final class NodeStorage
 
     private boolean hasPeers()
     {
-        return context.joining() || context.addresses().size() > 1;
+        return context.joining() || context.addresses.size() > 1;
     }
 
     /** Opens the snapshots after the log, and makes the log continue the newest one. */
@@ -145,7 +145,7 @@ final class NodeStorage
     {
         final AddressOverrides stored = AddressOverrides.load(storage);
         return stored.isEmpty() ? MemberLinks.overrides(
-            raft.configuration(), log.lastIndex(), context.own(), context.addresses()) : stored;
+            raft.configuration(), log.lastIndex(), context.own(), context.addresses) : stored;
     }
 
     /**
@@ -168,7 +168,7 @@ final class NodeStorage
         {
             return Configuration.NONE;
         }
-        final List<NodeAddress> members = context.addresses();
+        final List<NodeAddress> members = context.addresses;
         return Configuration.of(
             members.stream().mapToInt(NodeAddress::id).toArray(), new int[0],
             members.stream().collect(Collectors.toMap(NodeAddress::id, NodeAddress::endpoint)));
@@ -177,7 +177,7 @@ final class NodeStorage
     /** The settings of Raft, with the values that this start has found on disk or chosen at random. */
     RaftConfig raftConfig()
     {
-        final RaftConfig config = context.raftConfig();
+        final RaftConfig config = context.parts.raftConfig();
         config.configuration = baseConfiguration();
         config.configurationIndex = snapshotIndex;
         config.logId = directory.logId();

@@ -144,7 +144,8 @@ public final class UkehiGroups implements AutoCloseable
         if (DriverMode.EXTERNAL != first.driverMode())
         {
             security = NodeSecurity.open(first, errors);
-            driver = new SharedDriver(first.driverSettings(), contexts.length, first.peersContext().lengthPerPeer(),
+            driver = new SharedDriver(
+                first.parts.driverSettings(), contexts.length, first.parts.peersContext().lengthPerPeer(),
                 first.layout().isWaiting(), security, first.budget().newClientStreams(errors), errors,
                 SystemNanoClock.INSTANCE);
         }

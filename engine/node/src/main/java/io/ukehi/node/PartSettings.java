@@ -1,0 +1,124 @@
+package io.ukehi.node;
+
+import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.aeron.DriverSettings;
+import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.consensus.RaftConfig;
+import io.ukehi.internal.raft.KeyTerms;
+import io.ukehi.internal.replica.ReplicaLimits;
+import io.ukehi.internal.replica.SessionLimits;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.statemachine.Sessions;
+import io.ukehi.internal.transport.AeronPeersContext;
+import io.ukehi.internal.transport.ClientFrontendConfig;
+import io.ukehi.internal.transport.PeerEndpoint;
+
+/** Derives the settings of a node's parts from its {@link NodeContext}. */
+final class PartSettings
+{
+    /**
+     * The length of the term buffers of the streams of entries, unless longer commands need more. It holds a window of
+     * 2 MiB. Aeron writes to the term buffers in turn, so longer ones would use the CPU's caches less well.
+     */
+    private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
+
+    /** Session time advances in steps, and a timeout must have several of them. */
+    private static final long MIN_SESSION_TIMEOUT_NS = 4 * Sessions.MAX_STEP_NS;
+
+    private final NodeContext context;
+
+    PartSettings(final NodeContext context)
+    {
+        this.context = context;
+    }
+
+    /** The settings of Raft, without the values that the member finds in its data directory or chooses at random. */
+    RaftConfig raftConfig()
+    {
+        final RaftConfig config = new RaftConfig(context.memberId());
+        config.address = new PeerEndpoint(context.memberId(), context.own().host(), context.own().peerPort()).address();
+        config.clientPort = context.own().clientPort();
+        config.maxCommandLength = context.maxCommandLength();
+        config.bootstrapTimeoutNs = context.bootstrapTimeoutNs();
+        config.witnessTimeoutNs = context.witnessTimeoutNs();
+        config.isWitnessRequired = context.witnessRequired();
+        config.priority = context.leaderPriority();
+        config.turn = context.groups() > 1 ? context.groupId() : -1;
+        config.demotionTimeoutNs = context.demotionTimeoutNs();
+        config.minVoters = context.demotionMinVoters();
+        config.electionTimeoutMinNs = context.electionTimeoutMinNs();
+        config.electionTimeoutMaxNs = context.electionTimeoutMaxNs();
+        config.heartbeatIntervalNs = context.heartbeatIntervalNs();
+        config.snapshotBytesPerSecond = context.snapshotTransferRate();
+        config.maxAppendBytes = context.maxAppendLength();
+        config.maxInflightBytes = context.maxInflightLength();
+        config.maxInflightMessages = context.maxInflightMessages();
+        config.isReadLease = context.readLease();
+        config.readLeaseMarginNs = context.readLeaseMarginNs();
+        config.repairTimeoutNs = context.repairTimeoutNs();
+        config.slowDiskThresholdNs = context.slowDiskThresholdNs();
+        config.slowDiskTimeoutNs = context.slowDiskTimeoutNs();
+        config.keys = new KeyTerms(context.budget().keysLimit, context.keysRetentionNs());
+        return config;
+    }
+
+    SnapshotPolicy snapshotPolicy()
+    {
+        return new SnapshotPolicy(
+            context.snapshotEntries(), context.snapshotLength(), context.snapshotIntervalNs(),
+            context.snapshotMinEntries(), context.snapshotTailEntries(), context.snapshotLagEntries(),
+            SnapshotPolicy.SLICE_LENGTH_DEFAULT)
+            .amortized((int)context.snapshotLogPercent(), context.snapshotLogMax())
+            .sparing(context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES) ? 0 : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT)
+            .paced(context.snapshotWriteRate());
+    }
+
+    private SessionLimits sessionLimits()
+    {
+        return new SessionLimits(
+            context.sessionLimit(), Math.max(context.sessionTimeoutNs(), MIN_SESSION_TIMEOUT_NS),
+            context.sessionCommandLimit(), context.sessionReplyLength(), context.sessionInflightLength(),
+            context.pushRetention(), context.budget().keptRepliesLength);
+    }
+
+    ReplicaLimits replicaLimits()
+    {
+        return new ReplicaLimits(
+            context.applyLimit(), context.pendingLimit(), context.maxReplyLength(),
+            FencingToken.MAX_PART, sessionLimits(), ReplicaLimits.READ_QUEUE_LENGTH_DEFAULT,
+            context.pendingLength(), context.budget().timerLimit);
+    }
+
+    DriverSettings driverSettings()
+    {
+        return new DriverSettings(
+            context.memberId(), context.addresses.size() - 1, context.joining(), context.sessionLimit(),
+            DriverMode.EXTERNAL == context.driverMode(), DriverMode.INVOKER == context.driverMode(),
+            context.aeronDirectoryName(), context.isAeronDirectoryOwn, context.idleStrategyName()::newStrategy);
+    }
+
+    AeronPeersContext peersContext()
+    {
+        final int longest =
+            NodeContext.MESSAGE_OVERHEAD + Math.max(context.maxCommandLength(), context.maxAppendLength());
+        final NodeAddress listen = context.listen();
+        return new AeronPeersContext(
+            new PeerEndpoint(context.memberId(), listen.host(), listen.peerPort()), context.streamGroup(),
+            Math.max(BULK_TERM_LENGTH, AeronPeersContext.termLengthFor(longest)));
+    }
+
+    ClientFrontendConfig frontendConfig()
+    {
+        final ClientFrontendConfig config =
+            new ClientFrontendConfig(context.clusterId(), context.groupId(), context.memberId());
+        config.groupCount = context.groups();
+        config.ingressChannel = context.listen().clientChannel();
+        config.ingressStreamId = GroupStreams.of(context.streamGroup(), ClientFrontendConfig.INGRESS_STREAM_ID);
+        config.isIpcIngress = context.ipcIngress();
+        config.sessionTimeoutNs = context.sessionTimeoutNs();
+        config.maxCommandLength = context.maxCommandLength();
+        config.maxReplyLength = context.maxReplyLength();
+        return config;
+    }
+}
