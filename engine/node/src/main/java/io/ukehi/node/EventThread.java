@@ -158,10 +158,7 @@ final class EventThread
     /** Waits for the thread's end, at most until a time of {@link System#nanoTime()}. Keeps the interrupt flag. */
     void awaitEnd(final long deadlineNs)
     {
-        while (thread.isAlive() && deadlineNs - System.nanoTime() > 0)
-        {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        Waiting.until(() -> !thread.isAlive(), deadlineNs);
         reportIfSlow();
     }
 }

@@ -6,7 +6,6 @@ import io.ukehi.internal.client.ContextAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -110,10 +109,7 @@ final class NodeClients implements AutoCloseable
         final long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
         for (final Thread thread : clients.stream().map(client -> ContextAccess.beginClose.apply(client)).toList())
         {
-            while (thread.isAlive() && deadlineNs - System.nanoTime() > 0)
-            {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            }
+            Waiting.until(() -> !thread.isAlive(), deadlineNs);
         }
     }
 }

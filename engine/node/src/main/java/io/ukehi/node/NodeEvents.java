@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
@@ -82,11 +81,7 @@ final class NodeEvents
     {
         final CompletableFuture<Void> written = new CompletableFuture<>();
         logThread.post(EventThread.Kind.FAILURE, () -> written.complete(null));
-        final long deadlineNs = System.nanoTime() + EventThread.SLOW_NS;
-        while (!written.isDone() && deadlineNs - System.nanoTime() > 0)
-        {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        Waiting.until(written::isDone, System.nanoTime() + EventThread.SLOW_NS);
     }
 
     /** A message that was written for operators needs no stack trace. */

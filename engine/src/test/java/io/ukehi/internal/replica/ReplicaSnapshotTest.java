@@ -581,8 +581,7 @@ class ReplicaSnapshotTest
         }
     }
 
-    @Test
-    void shouldLetCommandsWaitWhenOldValuesFillTheMemory()
+    private KvStateMachine freezeSmallStore()
     {
         final KvStateMachine small = new KvStateMachine(9000);
         machine = small;
@@ -591,12 +590,24 @@ class ReplicaSnapshotTest
         lead();
         put(70);
         replica.takeSnapshot();
+        return small;
+    }
+
+    private void proposeNewValue(final int number)
+    {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[512]);
+        final UnsafeBuffer key = new UnsafeBuffer(("key-" + number).getBytes(US_ASCII));
+        replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+    }
+
+    @Test
+    void shouldLetCommandsWaitWhenOldValuesFillTheMemory()
+    {
+        final KvStateMachine small = freezeSmallStore();
         int waits = 0;
         for (int i = 69; i >= 0; i--)
         {
-            final UnsafeBuffer key = new UnsafeBuffer(("key-" + i).getBytes(US_ASCII));
-            replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+            proposeNewValue(i);
             final boolean isFull = !small.isAppliedDuringSnapshot();
             final long before = replica.appliedIndex();
             cycle();
@@ -610,18 +621,10 @@ class ReplicaSnapshotTest
     @Test
     void shouldEndABatchAtTheCommandThatFillsTheMemoryOfAFrozenState()
     {
-        final KvStateMachine small = new KvStateMachine(9000);
-        machine = small;
-        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 16);
-        start();
-        lead();
-        put(70);
-        replica.takeSnapshot();
-        final UnsafeBuffer command = new UnsafeBuffer(new byte[512]);
+        final KvStateMachine small = freezeSmallStore();
         for (int i = 69; i >= 0; i--)
         {
-            final UnsafeBuffer key = new UnsafeBuffer(("key-" + i).getBytes(US_ASCII));
-            replica.propose(command, 0, 16 + KvCodec.encodePut(command, 16, key, 0, key.capacity(), command, 400, 50));
+            proposeNewValue(i);
         }
         for (int i = 0; i < 100 && small.isAppliedDuringSnapshot(); i++)
         {
