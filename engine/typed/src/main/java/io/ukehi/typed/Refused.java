@@ -32,4 +32,18 @@ public class Refused extends RefusedException
     {
         super(reason, message);
     }
+
+    /**
+     * Refuses the command or the query unless a condition holds.
+     *
+     * @param message as in {@link #Refused(String)}.
+     * @throws Refused if the condition is false.
+     */
+    public static void unless(final boolean condition, final String message)
+    {
+        if (!condition)
+        {
+            throw new Refused(message);
+        }
+    }
 }

@@ -7,13 +7,14 @@ import io.ukehi.table.BufferTable;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.TableCursor;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A replicated, ordered map that a {@link TypedMachine} declares. It keeps its rows as bytes in a {@link BufferTable},
- * whose rules for threads and limits apply. Each read decodes a new object, so a row changes only through {@link #put}
- * and {@link #remove}. These two throw {@link IllegalStateException} in a query.
+ * whose rules for threads and limits apply. Each read decodes a new object, so a row changes only through
+ * {@link #put}, {@link #remove} and {@link #take}. These throw {@link IllegalStateException} in a query.
  * <p>
  * A method throws a {@link Refused} if a key or a value has no encoding, as null has none. If a stored row cannot be
  * decoded, the records have changed in a forbidden way, and a {@link MalformedBytesException} stops the node.
@@ -103,6 +104,20 @@ public final class Table<K, V>
     public boolean remove(final K key)
     {
         return rows.remove(encoder.key.bytes, 0, encode(key));
+    }
+
+    /** Removes the row of a key, and returns its value if there was one. */
+    public Optional<V> take(final K key)
+    {
+        final Optional<V> value = get(key);
+        remove(key);
+        return value;
+    }
+
+    /** Walks over all values in the order of their keys, as {@link Range#stream()} does over rows. */
+    public Stream<V> values()
+    {
+        return ascending().stream().map(Row::value);
     }
 
     /** Returns the row with the lowest key, unless the table is empty. */

@@ -151,6 +151,25 @@ class TypedMachineTest
     }
 
     @Test
+    void shouldTakeARowOnce()
+    {
+        run((machine, context) -> Stream.of("c", "a", "b")
+            .forEach(owner -> machine.notes.put(new Key(owner, 1), new Note(owner))));
+        run((machine, context) -> assertEquals(Optional.of(new Note("b")), machine.notes.take(new Key("b", 1))));
+        run((machine, context) -> assertEquals(Optional.empty(), machine.notes.take(new Key("b", 1))));
+
+        assertEquals(List.of(new Note("a"), new Note("c")), notes().values().toList());
+    }
+
+    @Test
+    void shouldRefuseUnlessAConditionHolds()
+    {
+        run((machine, context) -> Refused.unless(true, "sold out"));
+
+        assertEquals("sold out", refusalOf((machine, context) -> Refused.unless(false, "sold out")).getMessage());
+    }
+
+    @Test
     void shouldUndoRowsTimersAndMessagesWhenRefused()
     {
         final Refused refusal = refusalOf((machine, context) ->
