@@ -52,7 +52,6 @@
         <spring-boot.version>3.5.6</spring-boot.version>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
         <assertj.version>3.27.4</assertj.version>
-        <jackson.version>2.19.2</jackson.version>
         <jsr305.version>3.0.2</jsr305.version>
         <picocli.version>4.7.7</picocli.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>

@@ -7,8 +7,11 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeListener;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.typed.TypedClient;
+import io.ukehi.typed.TypedMachine;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,8 +24,10 @@ import org.springframework.core.env.Environment;
 
 /**
  * Launches a node for the program's {@link StateMachine} bean, with the settings below {@code ukehi} in Spring's
- * environment. It offers the beans {@link UkehiNode} and {@link AsyncClient}, and with Spring Boot's actuator also the
- * health indicator {@code ukehi} and the metrics. It does nothing if the program has a node bean of its own.
+ * environment. It offers the beans {@link UkehiNode} and {@link AsyncClient}, and for a {@link TypedMachine} a
+ * {@link TypedClient}. With Spring Boot's actuator it adds the health indicator {@code ukehi} and the metrics, and in a
+ * web application it turns the clients' exceptions into HTTP responses. It does nothing if the program has a node bean
+ * of its own.
  * <p>
  * Spring closes the node when it destroys the beans. That is after the web server's graceful shutdown, and after the
  * beans that use the node or its client.
@@ -61,6 +66,27 @@ public final class UkehiAutoConfiguration
         // Each client takes a place at every member, so the program shares the node's own one if it can.
         return settings.keySet().stream().anyMatch(name -> name.matches("ukehi\\.client\\..*")) ?
             node.client(ClientContext.from(settings)) : node.client();
+    }
+
+    /** Only over the starter's own client, because a client that the program declares may lead to another cluster. */
+    @Bean
+    @ConditionalOnBean(value = TypedMachine.class, name = "ukehiClient")
+    @ConditionalOnMissingBean
+    <C, Q, R> TypedClient<C, Q, R> ukehiTypedClient(
+        final TypedMachine<C, Q, R> machine, @Qualifier("ukehiClient") final AsyncClient client)
+    {
+        return new TypedClient<>(client, machine.codecs());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.http.ProblemDetail")
+    static class ProblemsOfWeb
+    {
+        @Bean
+        HttpProblems ukehiHttpProblems()
+        {
+            return new HttpProblems(System.getLogger(HttpProblems.class.getPackageName()), System::nanoTime);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
