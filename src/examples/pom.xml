@@ -24,6 +24,7 @@
     <build>
         <sourceDirectory>wallet/src/main/java</sourceDirectory>
         <testSourceDirectory>wallet/src/test/java</testSourceDirectory>
+        <resources><resource><directory>wallet/src/main/resources</directory></resource></resources>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId><artifactId>maven-checkstyle-plugin</artifactId>

@@ -3,10 +3,14 @@ ukehi:
   members: 1=localhost:25001:25101,2=localhost:25002:25102,3=localhost:25003:25103
   data-dir: data-${wallet.member-id}
   keys.retention: 24h
+  client.message-timeout: 5s
 server:
   address: 127.0.0.1
   port: 2520${wallet.member-id}
-spring.threads.virtual.enabled: true
+spring:
+  threads.virtual.enabled: true
+  # A request that lacks its key or an account gets the status 400.
+  jackson.deserialization.fail-on-null-creator-properties: true
 management:
   endpoints.web.exposure.include: health,prometheus
   endpoint.health.show-details: always

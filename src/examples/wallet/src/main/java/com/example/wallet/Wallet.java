@@ -3,7 +3,6 @@ package com.example.wallet;
 import io.ukehi.records.Tag;
 import io.ukehi.typed.Context;
 import io.ukehi.typed.Refused;
-import io.ukehi.typed.Row;
 import io.ukehi.typed.Table;
 import io.ukehi.typed.TypedMachine;
 import java.time.Duration;
@@ -21,9 +20,11 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
     @Tag(2) record Transfer(String key, String from, String to, long amount) implements Command {}
     @Tag(3) record Hold(String key, String account, long amount, long ttlMs) implements Command {}
     @Tag(4) record Capture(String key, long holdId, String to) implements Command {}
+
     sealed interface Query {}
     @Tag(1) record Balance(String account) implements Query {}
     @Tag(2) record Totals() implements Query {}
+
     record Result(long value, long held) {}
     record Account(long available, long held) {}
 
@@ -50,21 +51,14 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
                 change(existing(c.account()), -within(c.amount(), MAX_AMOUNT), c.amount());
                 yield new Result(context.index(), c.amount());
             }
-            case Capture c ->
-            {
-                if (!context.cancel(c.holdId()))
-                {
-                    throw new Refused("NO_SUCH_HOLD");
-                }
-                yield release(c.holdId(), existing(c.to()));
-            }
+            case Capture c -> release(c.holdId(), existing(c.to()), context);
         };
     }
 
     @Override
     protected void applyTimer(final long holdId, final Context context)
     {
-        release(holdId, holds.get(holdId).orElseThrow().account());
+        release(holdId, holds.get(holdId).orElseThrow().account(), context);
     }
 
     @Override
@@ -73,45 +67,36 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
         return switch (query)
         {
             case Balance q -> accounts.get(existing(q.account())).map(a -> new Result(a.available(), a.held())).get();
-            case Totals q -> new Result(
-                accounts.ascending().stream().map(Row::value).mapToLong(a -> a.available() + a.held()).sum(), 0);
+            case Totals q -> new Result(accounts.values().mapToLong(a -> a.available() + a.held()).sum(), 0);
         };
     }
 
-    private Result release(final long holdId, final String to)
+    private Result release(final long holdId, final String to, final Context context)
     {
-        final Hold hold = holds.get(holdId).orElseThrow();
-        holds.remove(holdId);
+        final Hold hold = holds.take(holdId).orElseThrow(() -> new Refused("NO_SUCH_HOLD"));
+        context.cancel(holdId);
         change(hold.account(), 0, -hold.amount());
         return change(to, hold.amount(), 0);
     }
 
     private Result change(final String id, final long available, final long held)
     {
+        Refused.unless(!id.isEmpty(), "BAD_REQUEST");
         final Account old = accounts.get(id).orElse(new Account(0, 0));
-        if (old.available() + available < 0)
-        {
-            throw new Refused("INSUFFICIENT_FUNDS");
-        }
+        Refused.unless(old.available() + available >= 0, "INSUFFICIENT_FUNDS");
         accounts.put(id, new Account(old.available() + available, old.held() + held));
         return new Result(old.available() + available, old.held() + held);
     }
 
     private String existing(final String id)
     {
-        if (!accounts.contains(id))
-        {
-            throw new Refused("NO_SUCH_ACCOUNT");
-        }
+        Refused.unless(accounts.contains(id), "NO_SUCH_ACCOUNT");
         return id;
     }
 
     private static long within(final long number, final long max)
     {
-        if (number <= 0 || number > max)
-        {
-            throw new Refused("BAD_REQUEST");
-        }
+        Refused.unless(number > 0 && number <= max, "BAD_REQUEST");
         return number;
     }
 }

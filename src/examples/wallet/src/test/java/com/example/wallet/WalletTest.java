@@ -57,6 +57,7 @@ class WalletTest
         assertEquals("INSUFFICIENT_FUNDS", refusalOf(new Hold("h1", "alice", 101, 1000)));
         assertEquals("NO_SUCH_ACCOUNT", refusalOf(new Transfer("t3", "alice", "carol", 1)));
         assertEquals("BAD_REQUEST", refusalOf(new Transfer("t4", "alice", "bob", -1)));
+        assertEquals("BAD_REQUEST", refusalOf(new Deposit("d3", "", 1)));
         wallet.advance(Duration.ofSeconds(2));
 
         assertEquals(new Result(100, 0), wallet.query(new Balance("alice")));
