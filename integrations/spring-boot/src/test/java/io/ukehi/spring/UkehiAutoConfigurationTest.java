@@ -29,7 +29,6 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -37,6 +36,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,9 +119,15 @@ class UkehiAutoConfigurationTest
     {
         member(1).withPropertyValues(key + "=1").run(context ->
         {
-            final String message = NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()).getMessage();
+            final String message = new WrongSettingsAnalyzer().analyze(context.getStartupFailure()).getDescription();
             assertTrue(message.contains(key + ": there is no such setting") && message.contains(nearest), message);
         });
+    }
+
+    @Test
+    void shouldLeaveOtherFailuresOfTheStartTheirStackTraces()
+    {
+        assertNull(new WrongSettingsAnalyzer().analyze(new IllegalStateException("of the program")));
     }
 
     @Test
