@@ -9,8 +9,10 @@ server:
   port: 2520${wallet.member-id}
 spring:
   threads.virtual.enabled: true
-  # A request that lacks its key or an account gets the status 400.
-  jackson.deserialization.fail-on-null-creator-properties: true
+  # A request gets the status 400 if it lacks its key or an account, or if its amount has a fraction.
+  jackson.deserialization:
+    fail-on-null-creator-properties: true
+    accept-float-as-int: false
 management:
   endpoints.web.exposure.include: health,prometheus
   endpoint.health.show-details: always

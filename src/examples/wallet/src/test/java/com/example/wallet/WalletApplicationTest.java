@@ -80,9 +80,10 @@ class WalletApplicationTest
     }
 
     @Test
-    void shouldRejectARequestWithoutAKey() throws Exception
+    void shouldRejectARequestWithoutAKeyOrWithAFraction() throws Exception
     {
         expect(400, "", "POST /deposits", "{'account':'carol','amount':1}");
+        expect(400, "", "POST /deposits", "{'key':'d3','account':'carol','amount':1.9}");
         expect(400, "1 to 255 bytes", "POST /deposits", "{'key':'','account':'carol','amount':1}");
     }
 }
