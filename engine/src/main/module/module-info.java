@@ -12,6 +12,7 @@ module io.ukehi
     requires static info.picocli;
     requires static io.aeron.archive;
     requires static io.aeron.cluster;
+    requires static java.logging;
     requires static org.json;
 
     exports io.ukehi.bridge;
