@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -202,6 +203,24 @@ class KeysAndNamesTest
             assertEquals("1:a", text(client.request(1, bytes("a")).reply()));
             assertEquals(1, client.senders(TIMEOUT).getFirst().lastApplied());
         }
+    }
+
+    @Test
+    void shouldReportTheErrorsOfANodesClientAsThoseOfTheNode()
+    {
+        final CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        cluster.settings(context -> context.stateMachine(new Counting()).errorHandler(error ->
+        {
+            if (String.valueOf(error.getMessage()).contains("callback"))
+            {
+                reported.complete(error);
+            }
+        }));
+        // Without a majority the reply cannot come before its callback is attached.
+        cluster.start(1).client().submit(bytes("a")).thenRun(reported::join);
+        cluster.start(2);
+        cluster.start(3);
+        assertInstanceOf(IllegalStateException.class, reported.orTimeout(20, TimeUnit.SECONDS).join());
     }
 
     @Test

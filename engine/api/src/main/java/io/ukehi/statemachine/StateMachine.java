@@ -144,6 +144,7 @@ public interface StateMachine
      * Answers a query about the current state, without an entry in the log. It must not change the state, since only
      * this replica would change. Called on any replica, between two commands. If it throws, only this query fails: its
      * caller gets the exception's class and message, and the error handler gets a {@link QueryFailedException}.
+     * The test kit expects equal answers from equal states, so sort what a hash map lists.
      *
      * @param index  the index of the last entry that the state contains.
      * @param buffer the buffer that contains the query. It is read-only, and valid only during the call.

@@ -5,11 +5,13 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.internal.client.ContextAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.agrona.ErrorHandler;
 
 /**
  * The clients that a node has opened for its program. They are guests of the node's media driver: they reach this
@@ -22,14 +24,19 @@ final class NodeClients implements AutoCloseable
 
     private final NodeContext context;
     private final Supplier<String> members;
+    private final ErrorHandler errors;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<AsyncClient> clients = new ArrayList<>();
     private AsyncClient shared;
     private boolean isClosed;
 
-    /** @param members where clients reach the members that the node knows. */
-    NodeClients(final NodeContext context, final Supplier<String> members)
+    /**
+     * @param members where clients reach the members that the node knows.
+     * @param errors  of the node, for a client without an error handler of its own.
+     */
+    NodeClients(final NodeContext context, final Supplier<String> members, final ErrorHandler errors)
     {
+        this.errors = errors;
         this.context = context;
         this.members = members;
     }
@@ -76,6 +83,7 @@ final class NodeClients implements AutoCloseable
             settings.idleStrategy(new IdleByAge());
         }
         return settings
+            .errorHandler(Objects.requireNonNullElse(settings.errorHandler(), errors))
             .endpoints(endpoints())
             .tellsEndpointCount(false)
             .clusterId(context.clusterId())

@@ -117,7 +117,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
-        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints);
+        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints, errors);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         events.start();
     }

@@ -33,7 +33,8 @@ public interface EventContext
     /**
      * Sends a message to the client of a session, as {@link Services#push} does.
      *
-     * @return the number of the message in the session, or {@link Services#NO_SESSION} if the session has ended.
+     * @return the number of the message in the session, or {@link Services#NO_SESSION} if the session has ended;
+     *         0 below the {@link MessageType#since version} of the type, when nothing is sent.
      * @throws Refused if the message cannot be encoded, or is longer than 1,023 KiB.
      */
     <M> long push(long sessionId, MessageType<M> type, M message);
@@ -41,7 +42,7 @@ public interface EventContext
     /**
      * Sends a message to the subscribers of a topic, as {@link Services#publish} does.
      *
-     * @return the number of the message in the topic.
+     * @return the number of the message in the topic; 0 below the version of the type.
      * @throws Refused as {@link #push} does, or if the topic is new and {@link Services#MAX_TOPICS} exist.
      */
     <M> long publish(long topic, MessageType<M> type, M message);

@@ -24,6 +24,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Table<K, V>
 {
+    /** Bounds a range of a table that is still empty, because its version is not in force. */
+    private static final DirectBuffer ANY_KEY = new UnsafeBuffer(new byte[1]);
+
     private final BufferTable rows;
     private final KeyCodec<K> keys;
     private final Codec<V> values;
@@ -71,6 +74,10 @@ public final class Table<K, V>
     /** Returns the value of a key, if the table has the key. */
     public Optional<V> get(final K key)
     {
+        if (!exists())
+        {
+            return Optional.empty();
+        }
         final int keyLength = encode(key);
         final int length = encoder.value.used(rows.get(encoder.key.bytes, 0, keyLength, encoder.value.cleared(), 0));
         return Optional.ofNullable(
@@ -80,7 +87,7 @@ public final class Table<K, V>
     /** Returns whether the table has a key, without decoding its value. */
     public boolean contains(final K key)
     {
-        return BufferTable.NOT_FOUND != rows.valueLength(encoder.key.bytes, 0, encode(key));
+        return exists() && BufferTable.NOT_FOUND != rows.valueLength(encoder.key.bytes, 0, encode(key));
     }
 
     /**
@@ -91,7 +98,7 @@ public final class Table<K, V>
      */
     public boolean put(final K key, final V value)
     {
-        if (!since.isInForce())
+        if (!exists())
         {
             return true;
         }
@@ -103,7 +110,7 @@ public final class Table<K, V>
     /** Removes the row of a key, and returns whether there was one. */
     public boolean remove(final K key)
     {
-        return rows.remove(encoder.key.bytes, 0, encode(key));
+        return exists() && rows.remove(encoder.key.bytes, 0, encode(key));
     }
 
     /** Removes the row of a key, and returns its value if there was one. */
@@ -144,15 +151,28 @@ public final class Table<K, V>
         return new Range<>(this, rows::descending);
     }
 
-    private int encode(final K key)
+    /**
+     * Whether the table's version is in force. Below it no key is encoded: that could fail, and refuse a command that
+     * an old member applies.
+     */
+    private boolean exists()
     {
         // This call refuses a foreign thread before that thread can write into the machine's buffers.
         rows.size();
+        return since.isInForce();
+    }
+
+    private int encode(final K key)
+    {
         return encoder.encode(keys, key, encoder.key, aKey);
     }
 
     DirectBuffer bytesOf(final K key)
     {
+        if (!exists())
+        {
+            return ANY_KEY;
+        }
         final byte[] bytes = new byte[encode(key)];
         encoder.key.bytes.getBytes(0, bytes);
         return new UnsafeBuffer(bytes);
@@ -162,7 +182,7 @@ public final class Table<K, V>
     {
         try
         {
-            return new UnsafeBuffer(keys.prefix(components));
+            return exists() ? new UnsafeBuffer(keys.prefix(components)) : ANY_KEY;
         }
         catch (final IllegalArgumentException ex)
         {

@@ -269,4 +269,28 @@ class UpgradeTest
         assertThrows(IllegalStateException.class, () -> upgraded.machine(NotingEcho.class).since(2));
         assertThrows(IllegalArgumentException.class, () -> new NotingEcho().since(0));
     }
+
+    private static final class CountingEcho extends Echo
+    {
+        private final Table<String, Long> counts = table(1, String.class, Long.class).since(1);
+
+        @Override
+        protected Long apply(final Long command, final Context context)
+        {
+            final String key = "half a pair: \ud83d";
+            counts.put(key, counts.get(key).orElse(0L) + 1);
+            return counts.contains(key) || counts.take(key).isPresent() ||
+                counts.ascending().atLeast(key).first().isPresent() ? -1 : command;
+        }
+    }
+
+    @Test
+    void shouldRefuseNoCommandForAKeyOfANewTableBelowItsVersion()
+    {
+        final Iterator<Echo> members = List.of(new Echo(), new CountingEcho()).iterator();
+        // The tester fails if the two members reply differently.
+        new StateMachineTester<>(() -> atVersionZero(members.next())).apply(Codec.of(Long.class).encode(5L));
+
+        assertThrows(Refused.class, () -> TypedTester.of(CountingEcho::new).apply(5L));
+    }
 }

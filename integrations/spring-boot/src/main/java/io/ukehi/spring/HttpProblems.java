@@ -73,11 +73,15 @@ final class HttpProblems
                 case BY_STATE_MACHINE -> problem(422, "Refused", refusal.getMessage());
                 // Not 503, because the cluster keeps the refusal under the request's key.
                 case STATE_LIMIT, TIMER_LIMIT, TOPIC_LIMIT -> problem(507, "Refused", refusal.reason().name());
+                // A new kind of command is malformed until all members know it.
+                case MALFORMED -> problem(501, "Refused", refusal.reason().name());
+                case NOT_ENCODABLE -> null;
                 default -> problem(422, "Refused", refusal.reason().name());
             };
             case CommandRejectedException rejection -> switch (rejection.code())
             {
-                case REJECTED_KEY_REUSED -> problem(422, "Key reused", "Another request has used this key.");
+                case REJECTED_KEY_REUSED -> problem(422, "Key reused",
+                    "An earlier request with this key may have been applied. Take a new key only for another request.");
                 case REJECTED_KEY_BARRED -> problem(410, "Key settled", "No request with this key is ever applied.");
                 case REJECTED_KEY_FORGOTTEN ->
                     problem(410, "Key forgotten", "An earlier request with this key may have been applied.");
@@ -107,7 +111,7 @@ final class HttpProblems
 
     private static ProblemDetail unavailable()
     {
-        return problem(503, "Unavailable", "The cluster has not taken the request. Repeat it later.");
+        return problem(503, "Unavailable", "Repeat the request with the same key: an attempt may have been applied.");
     }
 
     private static ProblemDetail problem(final int status, final String title, final String detail)

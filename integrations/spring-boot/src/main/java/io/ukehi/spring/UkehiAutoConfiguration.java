@@ -83,6 +83,7 @@ public final class UkehiAutoConfiguration
     static class ProblemsOfWeb
     {
         @Bean
+        @ConditionalOnMissingBean(name = "ukehiHttpProblems")
         HttpProblems ukehiHttpProblems()
         {
             return new HttpProblems(System.getLogger(HttpProblems.class.getPackageName()), System::nanoTime);

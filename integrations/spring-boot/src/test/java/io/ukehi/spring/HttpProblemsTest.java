@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.openjdk.jmh.annotations.Level;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguration;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -149,7 +150,6 @@ class HttpProblemsTest
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar").join());
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar").get());
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar"));
-            expect(422, "\"detail\":\"NOT_ENCODABLE\"", () -> shop.submit("null").join());
             expect(507, "\"detail\":\"TIMER_LIMIT\"", () -> shop.submit("timers").join());
             expect(422, "Key reused", () -> shop.submit(RequestKey.of("a"), "milk").join());
             shop.settle(RequestKey.of("b")).join();
@@ -196,6 +196,8 @@ class HttpProblemsTest
             controller.handler = () -> shop.query(0).join();
             assertTrue(assertThrows(Exception.class, () -> web.perform(MockMvcRequestBuilders.get("/")))
                 .getMessage().contains("ArithmeticException"));
+            controller.handler = () -> shop.submit("null").join();
+            assertThrows(Exception.class, () -> web.perform(MockMvcRequestBuilders.get("/")));
         });
     }
 
@@ -203,6 +205,13 @@ class HttpProblemsTest
     void shouldPreferTheProgramsOwnHandler()
     {
         run(member(1).withBean(OwnAdvice.class), shop -> expect(402, "sold out", () -> shop.submit("caviar").join()));
+    }
+
+    @Test
+    void shouldLeaveAllExceptionsAloneIfTheProgramTakesTheBeansName()
+    {
+        member(1).withBean("ukehiHttpProblems", Object.class, Object::new)
+            .run(context -> assertTrue(context.getBeansOfType(HttpProblems.class).isEmpty()));
     }
 
     @Test
