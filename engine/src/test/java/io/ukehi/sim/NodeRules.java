@@ -122,7 +122,10 @@ final class NodeRules
             appliedIndex = applied;
             Violation.check(
                 applied <= replica.raft().commitIndex(), "applied never exceeds commit", node.id(), applied);
-            node.world().checkState(node, applied, replica.stateDigest());
+            if (!replica.isBetweenTimers())
+            {
+                node.world().checkState(node, applied, replica.stateDigest());
+            }
         }
     }
 

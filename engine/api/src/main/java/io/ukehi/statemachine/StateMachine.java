@@ -244,8 +244,9 @@ public interface StateMachine
      * no other member can lead.
      * <p>
      * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks after
-     * each entry of the log. Once the answer is false, the node writes the rest of the snapshot at full speed, and
-     * commands wait as long as the answer stays false.
+     * each entry of the log, and between timers. Once the answer is false, the node writes the rest of the snapshot at
+     * full speed, and commands and timers wait as long as the answer stays false. While it waits between the timers of
+     * one entry, queries wait too.
      */
     default boolean isAppliedDuringSnapshot()
     {

@@ -1,11 +1,6 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.bounded.BufferPool;
@@ -22,6 +17,7 @@ import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.AppliedListener;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvStateMachine;
@@ -36,8 +32,10 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +46,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A group of one on a simulated disk: snapshots taken, the log given up below them, and starts from both. */
 class ReplicaSnapshotTest
@@ -633,6 +637,84 @@ class ReplicaSnapshotTest
         assertFalse(small.isAppliedDuringSnapshot());
         assertTrue(replica.appliedIndex() < replica.raft().commitIndex(), "the rest of the batch waits");
         settle();
+    }
+
+    private RewritingTimers pauseBetweenTimers()
+    {
+        final RewritingTimers timers = new RewritingTimers();
+        machine = timers;
+        policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 200);
+        start();
+        lead();
+        assertTrue(replica.propose(new UnsafeBuffer(new byte[16]), 0, 16) > 0);
+        while (0 == replica.timerCount())
+        {
+            cycle();
+        }
+        replica.takeSnapshot();
+        while (timers.firedAt.isEmpty())
+        {
+            cycle();
+        }
+        assertEquals(0, timers.firedWithoutRoom, "timers that have fired although the memory was full");
+        assertTrue(timers.firedAt.size() < RewritingTimers.ROWS);
+        return timers;
+    }
+
+    @Test
+    void shouldLetTheTimersOfAnEntryWaitWhenTheyFillTheMemoryOfAFrozenState()
+    {
+        final RewritingTimers timers = pauseBetweenTimers();
+        final long index = replica.appliedIndex() + 1;
+        final UnsafeBuffer query = new UnsafeBuffer(new byte[1]);
+        replica.query(1, 1, Consistency.STALE, Long.MAX_VALUE, query, 0, 1);
+        replica.answer(1, 2, Consistency.STALE, query);
+        assertEquals(0, replica.stateDigest(), "no other member has this state");
+        replica.takeSnapshot();
+        for (int i = 0; i < 5000 && replica.snapshotIndex() < index; i++)
+        {
+            cycle();
+        }
+
+        assertEquals(index, replica.snapshotIndex());
+        assertEquals(0, timers.firedWithoutRoom);
+        assertEquals(Collections.nCopies(RewritingTimers.ROWS, index), timers.firedAt);
+        assertEquals(List.of(RewritingTimers.ROWS), timers.queried, "no query sees a part of an entry");
+    }
+
+    /** The bytes of the log decide at which index the members take their next snapshot. */
+    @Test
+    void shouldReachTheSameStateAndCountTheSameBytesWhenAnEntryHasPaused()
+    {
+        pauseBetweenTimers();
+        final CommandApplier paused = applyLog(true);
+        paused.frozen(false);
+        paused.apply(wal.lastIndex(), 1024);
+        final CommandApplier calm = applyLog(false);
+        assertEquals(calm.stateDigest(), paused.stateDigest());
+        assertEquals(calm.appliedBytes(), paused.appliedBytes());
+
+        final CommandApplier replaced = applyLog(true);
+        replaced.load();
+        assertFalse(replaced.isBetweenTimers(), "a leader's snapshot ends the pause");
+    }
+
+    /** Applies the log again. Its last entry fires the timers. */
+    private CommandApplier applyLog(final boolean isFrozen)
+    {
+        final AppliedListener deaf = (AppliedListener)Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[]{AppliedListener.class}, (proxy, method, arguments) -> null);
+        final CommandApplier applier = new CommandApplier(wal, new RewritingTimers(), deaf, 1024);
+        applier.start();
+        applier.apply(wal.lastIndex() - 1, 1024);
+        if (isFrozen)
+        {
+            applier.freeze();
+            applier.frozen(true);
+        }
+        applier.apply(wal.lastIndex(), 1024);
+        assertEquals(isFrozen, applier.isBetweenTimers());
+        return applier;
     }
 
     @Test

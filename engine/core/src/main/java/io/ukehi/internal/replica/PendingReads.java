@@ -208,7 +208,7 @@ final class PendingReads
     int doWork()
     {
         int workCount = 0;
-        while (verdictHead < verdictTail && workCount < limit)
+        while (verdictHead < verdictTail && workCount < limit && !applier.isBetweenTimers())
         {
             final int slot = (int)verdictHead & MAX_VERDICTS - 1;
             final boolean isLost = LOST == verdictIndexes[slot];
@@ -327,7 +327,7 @@ final class PendingReads
             return ControlledMessageHandler.Action.ABORT;
         }
         final Consistency consistency = CONSISTENCIES[type - 1];
-        if (isKnownGood(consistency, buffer.getLong(offset + NUMBER_OFFSET)))
+        if (!applier.isBetweenTimers() && isKnownGood(consistency, buffer.getLong(offset + NUMBER_OFFSET)))
         {
             answer(consistency, buffer, offset, length);
         }

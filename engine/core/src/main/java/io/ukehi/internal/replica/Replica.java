@@ -250,7 +250,7 @@ public final class Replica
     public void answer(
         final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
     {
-        if (isLoading())
+        if (isLoading() || isBetweenTimers())
         {
             listener.onQuery(clientId, correlationId, QueryCode.REJECTED_RECOVERING, 0, query, 0, 0);
         }
@@ -456,6 +456,12 @@ public final class Replica
     public long appliedIndex()
     {
         return applier.appliedIndex();
+    }
+
+    /** As {@link CommandApplier#isBetweenTimers()}. */
+    public boolean isBetweenTimers()
+    {
+        return applier.isBetweenTimers();
     }
 
     /** Digest of the state at {@link #appliedIndex()}. */

@@ -192,7 +192,7 @@ final class ReplicaSnapshots
         {
             return write(nowNs);
         }
-        return null == output && isDue(raft, nowNs) ? begin(raft, nowNs) : 0;
+        return null == output && !applier.isBetweenTimers() && isDue(raft, nowNs) ? begin(raft, nowNs) : 0;
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */

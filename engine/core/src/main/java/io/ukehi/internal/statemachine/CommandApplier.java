@@ -78,6 +78,8 @@ public final class CommandApplier
     private boolean isFrozen;
     /** Timers that may still fire in this call of {@link #apply}. At 0 the call ends. */
     private int timersLeft;
+    /** Timers that the next entry has fired already, before it had to wait for a snapshot; otherwise 0. */
+    private int firedBeforePause;
 
     /**
      * Before {@link #start()} nothing can be applied.
@@ -122,6 +124,7 @@ public final class CommandApplier
     /** Makes the state machine freeze its state: see {@link StateMachine#onTakeSnapshot()}. */
     public SnapshotTask freeze()
     {
+        Invariant.check(!isBetweenTimers(), "a state is frozen between two entries", state.index);
         return state.get("onTakeSnapshot", state.stateMachine::onTakeSnapshot);
     }
 
@@ -138,12 +141,23 @@ public final class CommandApplier
     }
 
     /**
+     * Whether the entry after {@link #appliedIndex()} has fired only some of its timers, because a frozen state fills
+     * the memory. No other member has this state, so it must not be queried, compared or frozen.
+     */
+    public boolean isBetweenTimers()
+    {
+        return firedBeforePause > 0;
+    }
+
+    /**
      * Drops the timers, and makes the state machine drop its state and load another: see {@link
      * StateMachine#onLoadSnapshot()}.
      */
     public SnapshotLoader load()
     {
         timers.clear();
+        firedBeforePause = 0;
+        state.services.closing.clear();
         return state.get("onLoadSnapshot", state.stateMachine::onLoadSnapshot);
     }
 
@@ -217,7 +231,8 @@ public final class CommandApplier
      */
     public int query(final DirectBuffer buffer, final int offset, final int length)
     {
-        Invariant.check(started && !state.isBlocked, "a state is asked between two commands", state.index);
+        Invariant.check(started && !state.isBlocked && !isBetweenTimers(),
+            "a state is asked between two commands", state.index);
         return state.query(buffer, offset, length) ? state.reply.length() : UNSUPPORTED;
     }
 
@@ -299,10 +314,10 @@ public final class CommandApplier
         return keys.load(state.reply.content.capacity());
     }
 
-    /** Digest of the replicated state at {@link #appliedIndex()}; 0 if the state machine has none. */
+    /** Digest of the replicated state at {@link #appliedIndex()}; 0 if there is none, also between timers. */
     public long stateDigest()
     {
-        final long digest = state.get("stateDigest", state.stateMachine::stateDigest);
+        final long digest = isBetweenTimers() ? 0 : state.get("stateDigest", state.stateMachine::stateDigest);
         return 0 == digest ? 0 : digest + engineDigest();
     }
 
@@ -370,7 +385,21 @@ public final class CommandApplier
         while (timersLeft > 0 && cursor.next())
         {
             final long termStep = cursor.term() - state.term;
-            applyEntry(toIndex);
+            if (isBetweenTimers())
+            {
+                // The entry begins this run, and was counted when it paused.
+                appliedBytes -= lengthToEndOfEntry();
+                applyTimers();
+            }
+            else
+            {
+                applyEntry(toIndex);
+            }
+            if (isBetweenTimers())
+            {
+                timersLeft = 0;
+                break;
+            }
             if (0 != termStep)
             {
                 keys.onNewTerm(termStep, cursor.clusterTimeNs());
@@ -378,7 +407,7 @@ public final class CommandApplier
             }
             sessionApplier.onEntryEnd();
             // One short command can change much of a frozen state.
-            if (isFrozen && !isAppliedDuringSnapshot())
+            if (isWaitingForSnapshot())
             {
                 timersLeft = 0;
             }
@@ -387,9 +416,18 @@ public final class CommandApplier
         if (timersLeft <= 0)
         {
             // The rest of the run is read again.
-            final int applied = cursor.payloadOffset() + cursor.payloadLength() - cursor.offset();
-            appliedBytes -= length - BitUtil.align(applied, Long.BYTES);
+            appliedBytes -= length - lengthToEndOfEntry();
         }
+    }
+
+    private int lengthToEndOfEntry()
+    {
+        return BitUtil.align(cursor.payloadOffset() + cursor.payloadLength() - cursor.offset(), Long.BYTES);
+    }
+
+    private boolean isWaitingForSnapshot()
+    {
+        return isFrozen && !isAppliedDuringSnapshot();
     }
 
     private void applyEntry(final long toIndex)
@@ -475,17 +513,24 @@ public final class CommandApplier
         final int blockLength = TimerEntryDecoder.BLOCK_LENGTH;
         timerEntry.wrap(cursor.buffer(), cursor.payloadOffset(), blockLength, TimerEntryDecoder.SCHEMA_VERSION);
         final int limit = timerEntry.timerLimit();
-        int fired = 0;
+        int fired = firedBeforePause;
+        firedBeforePause = 0;
         while (fired < limit && timers.earliestNs() <= cursor.clusterTimeNs())
         {
             state.applyTimer(timers.removeFirst());
             fired++;
+            timersLeft--;
+            // Each timer can change as much of a frozen state as a command.
+            if (fired < limit && timers.earliestNs() <= cursor.clusterTimeNs() && isWaitingForSnapshot())
+            {
+                firedBeforePause = fired;
+                return;
+            }
         }
         if (fired == limit && timers.earliestNs() <= cursor.clusterTimeNs())
         {
             CoverageMark.MORE_TIMERS_DUE.hit();
         }
-        timersLeft -= fired;
         (0 == fired ? CoverageMark.NO_TIMER_DUE : CoverageMark.TIMERS_FIRED).hit();
         state.onEntryDone();
         listener.onTimers();
