@@ -71,7 +71,7 @@ final class KvSnapshot implements SnapshotTask
                 keyLength + " and a value of " + valueLength);
         }
         final long hash = TreeRecord.hashOf(chunk, at);
-        final long found = store.tree().locate(chunk, at + TreeRecord.KEY_OFFSET, keyLength);
+        final long found = store.tree().locateRising(chunk, at + TreeRecord.KEY_OFFSET, keyLength);
         if (hash != TreeRecord.hash(chunk, at) || Arena.NULL != found)
         {
             throw new IllegalArgumentException("a snapshot's record has a wrong hash, or repeats a key");

@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.ShortCopy;
 import io.ukehi.internal.table.Arena;
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
@@ -23,19 +24,18 @@ final class Rows
     final Tables tables;
     final Tree tree;
     final SnapshotWalk walk;
-    private final Arena arena;
     /** Makes the digest depend on the table that has a row. It is odd, so that it loses no bit of a hash. */
-    private final long hashFactor;
+    final long hashFactor;
+    private final Arena arena;
+    private final RowCache cache;
     private long layout;
-    // The records that were found last, or NULL. A command usually writes what it has read, and saves the search.
-    private long found = Arena.NULL;
-    private long foundBefore = Arena.NULL;
 
     Rows(final Tables tables, final int number)
     {
         this.number = number;
         this.tables = tables;
         this.arena = tables.arena;
+        this.cache = tables.cache;
         this.tree = new Tree(arena);
         this.walk = new SnapshotWalk(arena, tree);
         this.hashFactor = mix(number) | 1;
@@ -60,16 +60,9 @@ final class Rows
         return layout;
     }
 
-    private void onLayoutChanged()
-    {
-        layout++;
-        found = Arena.NULL;
-        foundBefore = Arena.NULL;
-    }
-
     int valueLength(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        final long record = find(key, keyOffset, keyLength);
+        final long record = cache.find(this, key, keyOffset, keyLength);
         return Arena.NULL == record ? NOT_FOUND : valueLength(record);
     }
 
@@ -77,26 +70,15 @@ final class Rows
         final DirectBuffer key, final int keyOffset, final int keyLength,
         final MutableDirectBuffer value, final int valueOffset)
     {
-        final long record = find(key, keyOffset, keyLength);
+        final long record = cache.find(this, key, keyOffset, keyLength);
         if (Arena.NULL == record)
         {
             return NOT_FOUND;
         }
         final int length = valueLength(record);
-        value.putBytes(
-            valueOffset, arena.chunk(record), Arena.offset(record) + TreeRecord.KEY_OFFSET + keyLength, length);
+        ShortCopy.copy(
+            arena.chunk(record), Arena.offset(record) + TreeRecord.KEY_OFFSET + keyLength, value, valueOffset, length);
         return length;
-    }
-
-    private long find(final DirectBuffer key, final int keyOffset, final int keyLength)
-    {
-        final long record = tree.locate(key, keyOffset, keyLength);
-        if (Arena.NULL != record && found != record)
-        {
-            foundBefore = found;
-            found = record;
-        }
-        return record;
     }
 
     /** Returns whether the key is new. */
@@ -105,47 +87,48 @@ final class Rows
         final DirectBuffer value, final int valueOffset, final int valueLength)
     {
         tables.charge(size(keyLength, valueLength));
-        final long old = fits(found, key, keyOffset, keyLength, valueLength) ? found :
-            fits(foundBefore, key, keyOffset, keyLength, valueLength) ? foundBefore :
-            tree.locate(key, keyOffset, keyLength);
+        final long old = cache.find(this, key, keyOffset, keyLength);
         if (Arena.NULL != old && valueLength(old) == valueLength)
         {
             overwrite(old, keyLength, value, valueOffset, valueLength);
-            return false;
         }
-        final long record = newRecord(key, keyOffset, keyLength, value, valueOffset, valueLength);
+        else
+        {
+            link(old, newRecord(key, keyOffset, keyLength, value, valueOffset, valueLength));
+        }
+        return Arena.NULL == old;
+    }
+
+    /** Puts a new record into the tree, in place of an old one or where the search has ended. */
+    private void link(final long old, final long record)
+    {
         if (Arena.NULL == old)
         {
             tree.insert(record);
         }
         else
         {
+            tree.locate(old);
             tree.replace(record);
-            uncount(old);
+            onUnlinked(old);
         }
-        onLayoutChanged();
+        layout++;
         tables.undo.add(old, record);
-        return Arena.NULL == old;
     }
 
-    /** Whether a record has a key, and a value that can be overwritten by one of the given length. */
-    private boolean fits(
-        final long record, final DirectBuffer key, final int keyOffset, final int keyLength, final int valueLength)
-    {
-        return Arena.NULL != record && valueLength(record) == valueLength &&
-            0 == TreeRecord.compare(key, keyOffset, keyLength, arena, record);
-    }
-
-    /** The record stays where it is, so the tree does not change. A copy of it serves the undo and the snapshot. */
+    /** The record stays where it is, so the tree does not change. */
     private void overwrite(
         final long record, final int keyLength, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
         final int length = TreeRecord.length(keyLength, valueLength, false);
-        final long old = arena.allocate(length);
-        copy(record, old, length);
-        uncount(record);
-        write(record, keyLength, value, valueOffset, valueLength);
-        tables.undo.add(old, record);
+        if (walk.isNeeded(record) || !tables.undo.save(record, length))
+        {
+            final long old = arena.allocate(length);
+            copy(record, old, length);
+            tables.undo.add(old, record);
+        }
+        final long oldHash = arena.getLong(record, TreeRecord.HASH_OFFSET);
+        tables.count(0, (write(record, keyLength, value, valueOffset, valueLength) - oldHash) * hashFactor);
     }
 
     boolean remove(final DirectBuffer key, final int keyOffset, final int keyLength)
@@ -157,8 +140,8 @@ final class Rows
         }
         tables.charge(UndoLog.CHANGE_LENGTH);
         tree.remove();
-        uncount(record);
-        onLayoutChanged();
+        onUnlinked(record);
+        layout++;
         tables.undo.add(record, Arena.NULL);
         return true;
     }
@@ -166,11 +149,11 @@ final class Rows
     /** Adds a row of a snapshot. Returns false if the table has its key already. */
     boolean load(final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueLength)
     {
-        final boolean isNew = Arena.NULL == tree.locate(buffer, keyOffset, keyLength);
+        final boolean isNew = Arena.NULL == tree.locateRising(buffer, keyOffset, keyLength);
         if (isNew)
         {
             tree.insert(newRecord(buffer, keyOffset, keyLength, buffer, keyOffset + keyLength, valueLength));
-            onLayoutChanged();
+            layout++;
         }
         return isNew;
     }
@@ -187,6 +170,7 @@ final class Rows
         }
         final long located = tree.locate(Arena.NULL == old ? current : old);
         Invariant.check(located == current, "changes are undone in reverse order", located, current);
+        cache.forget(this, Arena.NULL == old ? current : old);
         if (Arena.NULL == current)
         {
             tree.insert(old);
@@ -201,7 +185,7 @@ final class Rows
             tree.replace(old);
             free(current);
         }
-        onLayoutChanged();
+        layout++;
     }
 
     private long newRecord(
@@ -212,26 +196,29 @@ final class Rows
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
         TreeRecord.putLengths(chunk, offset, keyLength, valueLength, 0);
-        chunk.putBytes(offset + TreeRecord.KEY_OFFSET, key, keyOffset, keyLength);
-        write(record, keyLength, value, valueOffset, valueLength);
+        ShortCopy.copy(key, keyOffset, chunk, offset + TreeRecord.KEY_OFFSET, keyLength);
+        final long hash = write(record, keyLength, value, valueOffset, valueLength);
+        tables.count(size(keyLength, valueLength), hash * hashFactor);
         return record;
     }
 
-    /** Completes a record that has its lengths and its key, and counts it. */
-    private void write(
+    /** Completes a record that has its lengths and its key, and returns its hash. */
+    private long write(
         final long record, final int keyLength, final DirectBuffer value, final int valueOffset, final int valueLength)
     {
         final UnsafeBuffer chunk = arena.chunk(record);
-        final int offset = Arena.offset(record);
-        chunk.putBytes(offset + TreeRecord.KEY_OFFSET + keyLength, value, valueOffset, valueLength);
-        final long hash = TreeRecord.hashOf(chunk, offset + TreeRecord.KEY_OFFSET, keyLength, valueLength);
-        chunk.putLong(offset + TreeRecord.VERSION_OFFSET, tables.version(number));
-        chunk.putLong(offset + TreeRecord.HASH_OFFSET, hash);
-        tables.count(size(keyLength, valueLength), hash * hashFactor);
+        final int keyOffset = Arena.offset(record) + TreeRecord.KEY_OFFSET;
+        ShortCopy.copy(value, valueOffset, chunk, keyOffset + keyLength, valueLength);
+        final long hash = TreeRecord.hashOf(chunk, keyOffset, keyLength, valueLength);
+        arena.putLong(record, TreeRecord.VERSION_OFFSET, tables.version(number));
+        arena.putLong(record, TreeRecord.HASH_OFFSET, hash);
+        return hash;
     }
 
-    private void uncount(final long record)
+    /** A record has left the tree. */
+    private void onUnlinked(final long record)
     {
+        cache.forget(this, record);
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
         tables.count(
@@ -241,7 +228,7 @@ final class Rows
 
     private int valueLength(final long record)
     {
-        return TreeRecord.valueLength(arena.chunk(record), Arena.offset(record));
+        return TreeRecord.valueLength(arena, record);
     }
 
     private void copy(final long from, final long to, final int length)
@@ -257,16 +244,17 @@ final class Rows
     /** As {@link Tree#onNodeMoved}, also for the rows that snapshots keep. */
     boolean onNodeMoved(final long from, final long to)
     {
-        onLayoutChanged();
+        layout++;
         return tree.onNodeMoved(from, to) || walk.onNodeMoved(from, to);
     }
 
     void onRecordMoved(final long from, final long to)
     {
-        onLayoutChanged();
+        layout++;
         if (from == tree.locate(from))
         {
             tree.replace(to);
+            cache.forget(this, from);
         }
         else
         {
@@ -279,6 +267,6 @@ final class Rows
     {
         walk.forget();
         tree.reset();
-        onLayoutChanged();
+        layout++;
     }
 }

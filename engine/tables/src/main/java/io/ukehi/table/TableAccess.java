@@ -45,7 +45,11 @@ final class TableAccess
         {
             throw notRunning();
         }
-        owner = Thread.currentThread();
+        if (Thread.currentThread() != owner)
+        {
+            // The garbage collector makes the store cost more than the comparison.
+            owner = Thread.currentThread();
+        }
         period++;
     }
 

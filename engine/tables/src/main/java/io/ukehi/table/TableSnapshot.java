@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.ShortCopy;
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
 import io.ukehi.internal.table.TreeRecord;
@@ -96,7 +97,7 @@ final class TableSnapshot implements SnapshotTask
             record.resize(KEY_OFFSET + contentLength);
             record.buffer.putShort(0, (short)tables.all.get(table).number, LITTLE_ENDIAN);
             record.buffer.putShort(KEY_LENGTH_OFFSET, (short)TreeRecord.keyLength(chunk, offset), LITTLE_ENDIAN);
-            record.buffer.putBytes(KEY_OFFSET, chunk, offset + TreeRecord.KEY_OFFSET, contentLength);
+            ShortCopy.copy(chunk, offset + TreeRecord.KEY_OFFSET, record.buffer, KEY_OFFSET, contentLength);
         }
         isRecordPending = !writer.write(record.buffer, 0, record.length());
         return !isRecordPending;

@@ -26,6 +26,7 @@ final class Tables implements Arena.Owner
 
     final TableAccess access = new TableAccess();
     final Arena arena = new Arena();
+    final RowCache cache = new RowCache(arena);
     final UndoLog undo = new UndoLog(this);
     /** In the order of their numbers. */
     final ArrayList<Rows> all = new ArrayList<>();
@@ -68,7 +69,13 @@ final class Tables implements Arena.Owner
 
     Rows tableOf(final long record)
     {
-        return byNumber[(short)TreeRecord.version(arena.chunk(record), Arena.offset(record)) - MIN_NUMBER];
+        return byNumber[numberOf(arena, record) - MIN_NUMBER];
+    }
+
+    /** The number of a record's table. */
+    static int numberOf(final Arena arena, final long record)
+    {
+        return (short)arena.getLong(record, TreeRecord.VERSION_OFFSET);
     }
 
     /** The version of a record that is written now. */
@@ -204,6 +211,7 @@ final class Tables implements Arena.Owner
     {
         checkNoChange();
         arena.clear();
+        cache.clear();
         all.forEach(Rows::reset);
         size = 0;
         hashSum = 0;

@@ -1,6 +1,7 @@
 package io.ukehi.table;
 
 import io.ukehi.internal.table.Arena;
+import io.ukehi.internal.table.TreeRecord;
 import java.util.Arrays;
 
 /**
@@ -9,6 +10,9 @@ import java.util.Arrays;
  * <p>
  * A snapshot learns of an old record only at the commit. So an undo does the same whether or not a snapshot is open,
  * and puts back the old record with its version, which tells the snapshot that it is frozen.
+ * <p>
+ * A short record that is overwritten in place needs no block, unless a snapshot needs it. The log saves its words, and
+ * has the complement of their position in place of the old record.
  */
 final class UndoLog
 {
@@ -18,8 +22,11 @@ final class UndoLog
     private static final int INITIAL_LENGTH = 256;
     /** A longer array is given up after its callback. Only the removal of very many rows needs one. */
     private static final int MAX_KEPT_LENGTH = 1 << 19;
+    private static final int SAVED_WORDS = 512;
 
     private final Tables tables;
+    private final long[] saved = new long[SAVED_WORDS];
+    private int savedCount;
     private long[] records = new long[INITIAL_LENGTH];
     private int length;
 
@@ -38,13 +45,41 @@ final class UndoLog
         records[length++] = current;
     }
 
+    /** Adds the change of a record that is about to be overwritten. Returns false if there is no room for its words. */
+    boolean save(final long record, final int recordLength)
+    {
+        final int count = wordCount(recordLength);
+        if (count > SAVED_WORDS - savedCount)
+        {
+            return false;
+        }
+        tables.arena.getLongs(record, saved, savedCount, count);
+        add(~savedCount, record);
+        savedCount += count;
+        return true;
+    }
+
+    private void restore(final int position, final long record)
+    {
+        for (int i = wordCount(TreeRecord.length(tables.arena, record)) - 1; i >= 0; i--)
+        {
+            tables.arena.putLong(record, i * Long.BYTES, saved[position + i]);
+        }
+    }
+
+    /** The last word may reach beyond the record, but not beyond its block. */
+    private static int wordCount(final int recordLength)
+    {
+        return (recordLength + Long.BYTES - 1) / Long.BYTES;
+    }
+
     /** Gives up the old records. Returns the number of changes. */
     int commit()
     {
         for (int i = 0; i < length; i += 2)
         {
             final long old = records[i];
-            if (Arena.NULL != old)
+            if (old > Arena.NULL)
             {
                 tables.tableOf(old).walk.release(old);
             }
@@ -59,7 +94,14 @@ final class UndoLog
         {
             final long old = records[i];
             final long current = records[i + 1];
-            tables.tableOf(Arena.NULL == old ? current : old).undo(old, current);
+            if (old < 0)
+            {
+                restore((int)~old, current);
+            }
+            else
+            {
+                tables.tableOf(Arena.NULL == old ? current : old).undo(old, current);
+            }
         }
         return clear();
     }
@@ -68,6 +110,7 @@ final class UndoLog
     {
         final int changes = length / 2;
         length = 0;
+        savedCount = 0;
         if (records.length > MAX_KEPT_LENGTH)
         {
             records = new long[INITIAL_LENGTH];

@@ -1,11 +1,13 @@
 package io.ukehi.table;
 
 import com.sun.management.ThreadMXBean;
+import io.ukehi.internal.table.Arena;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.table.RefusedException.Reason;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -13,12 +15,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+import static io.ukehi.table.ScriptedMachine.bytes;
 import static io.ukehi.table.ScriptedMachine.get;
 import static io.ukehi.table.ScriptedMachine.key;
 import static io.ukehi.table.ScriptedMachine.put;
@@ -246,6 +250,44 @@ class TableMachineTest
         assertTrue(table.first(cursor));
         ((MutableDirectBuffer)cursor.value()).putByte(0, (byte)1);
         assertArrayEquals(new byte[10], get(table, key(0)));
+    }
+
+    /** The cache of rows hashes a key's words, and fills the last one with zeros. So these keys share a slot. */
+    @Test
+    void shouldTellKeysApartWhenTheyDifferOnlyInZerosAtTheEnd()
+    {
+        machine.command(() -> IntStream.range(0, 18).forEach(length -> put(table, new byte[length], key(length))));
+        IntStream.range(0, 18).forEach(length -> assertArrayEquals(key(length), get(table, new byte[length])));
+    }
+
+    @Test
+    void shouldTellTablesApartWhenAKeyHasTheSameHashInBoth() throws ReflectiveOperationException
+    {
+        final BufferTable other = machine.all.getLast();
+        final Field factor = Rows.class.getDeclaredField("hashFactor");
+        factor.setAccessible(true);
+        factor.setLong(machine.tables().find(other.number()), machine.tables().find(1).hashFactor);
+        machine.fill(0, 1, 10);
+        assertArrayEquals(new byte[10], get(table, key(0)));
+        assertNull(get(other, key(0)));
+    }
+
+    /** The old block stays readable here. In an arena, a later value can fill it with any bytes. */
+    @Test
+    void shouldChangeTheCopyWhenACachedRowHasMoved()
+    {
+        machine.fill(0, 1, 4);
+        get(table, key(0));
+        final Arena arena = machine.tables().arena;
+        final long from = machine.tables().find(1).tree.seekLast();
+        final int length = machine.tables().length(from);
+        final long to = arena.allocate(length);
+        arena.chunk(to).putBytes(Arena.offset(to), arena.chunk(from), Arena.offset(from), length);
+        machine.tables().onMoved(from, to);
+
+        machine.command(() -> put(table, key(0), key(7)));
+        assertTrue(table.first(cursor));
+        assertArrayEquals(key(7), bytes(cursor.value()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.BufferUtil;
+import org.agrona.UnsafeApi;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -265,6 +266,46 @@ public final class Arena
         return chunks[number(address)];
     }
 
+    /** Reads a field of a block. The offset is not checked, so it must follow from the block's layout. */
+    public int getInt(final long block, final int offset)
+    {
+        return UnsafeApi.getInt(pointer(block) + offset);
+    }
+
+    /** As {@link #getInt}. */
+    public long getLong(final long block, final int offset)
+    {
+        return UnsafeApi.getLong(pointer(block) + offset);
+    }
+
+    /** Copies words of a block into an array. */
+    public void getLongs(final long address, final long[] target, final int index, final int count)
+    {
+        final long pointer = pointer(address, count * Long.BYTES);
+        for (int i = 0; i < count; i++)
+        {
+            target[index + i] = UnsafeApi.getLong(pointer + i * Long.BYTES);
+        }
+    }
+
+    /** Writes a field of a block, with an offset as in {@link #getInt}. */
+    public void putLong(final long block, final int offset, final long value)
+    {
+        UnsafeApi.putLong(pointer(block) + offset, value);
+    }
+
+    /** Where some bytes lie in the memory of the process. One check serves all accesses to them. */
+    long pointer(final long address, final int length)
+    {
+        Invariant.check(length <= CHUNK_LENGTH - offset(address), "a block lies within a chunk", address);
+        return pointer(address);
+    }
+
+    private long pointer(final long address)
+    {
+        return chunk(address).addressOffset() + offset(address);
+    }
+
     private static int number(final long address)
     {
         return (int)(address >>> CHUNK_SHIFT);
@@ -286,6 +327,12 @@ public final class Arena
     public long capacity()
     {
         return (long)chunkCount << CHUNK_SHIFT;
+    }
+
+    /** No block has a higher address until the arena grows. */
+    public long highestAddress()
+    {
+        return capacity() + OFFSET_MASK;
     }
 
     /** Frees all blocks, and keeps the chunks for later ones. Returning a large arena would hold up the duty cycle. */

@@ -1,6 +1,7 @@
 package io.ukehi.internal.table;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.bounded.ShortCopy;
 import io.ukehi.statemachine.SnapshotWriter;
 import java.util.ArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -136,7 +137,7 @@ public final class SnapshotWalk
             }
             if (order <= 0)
             {
-                live = tree.seekNext();
+                live = tree.seekNextOfMany();
             }
         }
         return true;
@@ -166,7 +167,7 @@ public final class SnapshotWalk
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
         positionLength = TreeRecord.keyLength(chunk, offset);
-        position.putBytes(0, chunk, offset + TreeRecord.KEY_OFFSET, positionLength);
+        ShortCopy.copy(chunk, offset + TreeRecord.KEY_OFFSET, position, 0, positionLength);
         hasBegun = true;
     }
 

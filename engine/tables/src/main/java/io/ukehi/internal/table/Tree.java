@@ -42,6 +42,8 @@ public final class Tree
     private long insertions = 0;
     private long scanLeaf;
     private int scanSlot;
+    /** Keeps the JIT from dropping the reads of {@link #seekNextOfMany}. */
+    private long touched;
 
     public Tree(final Arena arena)
     {
@@ -104,6 +106,30 @@ public final class Tree
     public long locate(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
         return locate(TreeRecord.prefix(key, keyOffset, keyLength), key, keyOffset, keyLength);
+    }
+
+    /** As {@link #locate(DirectBuffer, int, int)}. It needs no search for a key above all others, as in a snapshot. */
+    public long locateRising(final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        long node = root;
+        int depth = 0;
+        for (; nodes.level(node) > 0; depth++)
+        {
+            pathNodes[depth] = node;
+            pathSlots[depth] = nodes.count(node) - 1;
+            node = nodes.child(node, pathSlots[depth]);
+        }
+        final int count = nodes.count(node);
+        if (0 == count || TreeRecord.compare(key, keyOffset, keyLength, arena, nodes.record(node, count - 1)) <= 0)
+        {
+            return locate(key, keyOffset, keyLength);
+        }
+        locatedPrefix = TreeRecord.prefix(key, keyOffset, keyLength);
+        isFound = false;
+        pathNodes[depth] = node;
+        pathSlots[depth] = count;
+        leafDepth = depth;
+        return Arena.NULL;
     }
 
     /** Looks for the key of a record. */
@@ -270,6 +296,20 @@ public final class Tree
     {
         scanSlot++;
         return scanRecord();
+    }
+
+    /**
+     * As {@link #seekNext}, for a long walk. The records of a leaf lie anywhere in the arena. If they are read at once,
+     * the CPU waits for all of them together, and not for one after the other.
+     */
+    long seekNextOfMany()
+    {
+        final long record = seekNext();
+        if (0 == scanSlot)
+        {
+            touched += nodes.touch(scanLeaf);
+        }
+        return record;
     }
 
     /**

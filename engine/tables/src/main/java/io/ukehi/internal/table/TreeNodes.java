@@ -1,7 +1,9 @@
 package io.ukehi.internal.table;
 
 import io.ukehi.internal.assertion.Invariant;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -15,8 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *                                                  a leaf (level 0) ends here ^
  * </pre>
  * A leaf's slot holds a record and the first eight bytes of its key. An inner node's slot holds a child, and the record
- * and prefix of the least key below it. {@code next} links the nodes of a level from left to right. Allocates nothing
- * on the heap. Owned by one thread.
+ * and prefix of the least key below it. An unused slot has the highest prefix. {@code next} links the nodes of a level
+ * from left to right. Allocates nothing on the heap. Owned by one thread.
  */
 final class TreeNodes
 {
@@ -31,6 +33,8 @@ final class TreeNodes
     private static final int CHILDREN_OFFSET = RECORDS_OFFSET + MAX_COUNT * Long.BYTES;
     private static final int LEAF_LENGTH = CHILDREN_OFFSET;
     private static final int INNER_LENGTH = CHILDREN_OFFSET + MAX_COUNT * Long.BYTES;
+    private static final long UNUSED_PREFIX = -1;
+    private static final int GROUP_LENGTH = 4 * Long.BYTES;
 
     private final Arena arena;
 
@@ -44,7 +48,8 @@ final class TreeNodes
         final long node = arena.allocate(level > 0 ? INNER_LENGTH : LEAF_LENGTH);
         final UnsafeBuffer chunk = arena.chunk(node);
         final int offset = Arena.offset(node);
-        chunk.putInt(offset + COUNT_OFFSET, 0);
+        chunk.putInt(offset + COUNT_OFFSET, MAX_COUNT);
+        putCount(node, 0);
         chunk.putInt(offset + LEVEL_OFFSET, ~level);
         chunk.putLong(offset + NEXT_OFFSET, Arena.NULL);
         return node;
@@ -69,32 +74,32 @@ final class TreeNodes
 
     int count(final long node)
     {
-        return arena.chunk(node).getInt(Arena.offset(node) + COUNT_OFFSET);
+        return arena.getInt(node, COUNT_OFFSET);
     }
 
     int level(final long node)
     {
-        return ~arena.chunk(node).getInt(Arena.offset(node) + LEVEL_OFFSET);
+        return ~arena.getInt(node, LEVEL_OFFSET);
     }
 
     long next(final long node)
     {
-        return arena.chunk(node).getLong(Arena.offset(node) + NEXT_OFFSET);
+        return arena.getLong(node, NEXT_OFFSET);
     }
 
     long prefix(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(Arena.offset(node) + PREFIXES_OFFSET + slot * Long.BYTES);
+        return arena.getLong(node, PREFIXES_OFFSET + slot * Long.BYTES);
     }
 
     long record(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(Arena.offset(node) + RECORDS_OFFSET + slot * Long.BYTES);
+        return arena.getLong(node, RECORDS_OFFSET + slot * Long.BYTES);
     }
 
     long child(final long node, final int slot)
     {
-        return arena.chunk(node).getLong(Arena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES);
+        return arena.getLong(node, CHILDREN_OFFSET + slot * Long.BYTES);
     }
 
     /**
@@ -106,22 +111,21 @@ final class TreeNodes
     int search(
         final long node, final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        final UnsafeBuffer chunk = arena.chunk(node);
-        final int nodeOffset = Arena.offset(node);
-        int low = 0;
-        int high = chunk.getInt(nodeOffset + COUNT_OFFSET);
+        int low = countBelow(arena.pointer(node, LEAF_LENGTH) + PREFIXES_OFFSET, prefix);
+        final int count = count(node);
+        if (low == count || prefix != prefix(node, low))
+        {
+            return ~low;
+        }
+        int high = low + 1 < count && prefix == prefix(node, low + 1) ? count : low + 1;
         while (low < high)
         {
             final int middle = (low + high) >>> 1;
-            final int at = nodeOffset + middle * Long.BYTES;
-            int comparison = Long.compareUnsigned(prefix, chunk.getLong(at + PREFIXES_OFFSET));
+            final int comparison = prefix == prefix(node, middle) ?
+                TreeRecord.compare(key, keyOffset, keyLength, arena, record(node, middle)) : -1;
             if (0 == comparison)
             {
-                comparison = TreeRecord.compare(key, keyOffset, keyLength, arena, chunk.getLong(at + RECORDS_OFFSET));
-                if (0 == comparison)
-                {
-                    return middle;
-                }
+                return middle;
             }
             if (comparison > 0)
             {
@@ -135,17 +139,55 @@ final class TreeNodes
         return ~low;
     }
 
+    /**
+     * Counts a node's prefixes that are below the given one: first whole groups of four, then within the next group. A
+     * binary search would mispredict every other branch, and would wait for one cache line after the other.
+     */
+    private static int countBelow(final long prefixes, final long prefix)
+    {
+        long groups = 0;
+        for (int at = GROUP_LENGTH - Long.BYTES; at < MAX_COUNT * Long.BYTES; at += GROUP_LENGTH)
+        {
+            groups += oneIfBelow(prefixes + at, prefix);
+        }
+        final long group = prefixes + groups * GROUP_LENGTH;
+        return (int)(4 * groups + oneIfBelow(group, prefix) + oneIfBelow(group + Long.BYTES, prefix) +
+            oneIfBelow(group + 2 * Long.BYTES, prefix));
+    }
+
+    /** The borrow of an unsigned subtraction. */
+    private static long oneIfBelow(final long pointer, final long prefix)
+    {
+        final long stored = UnsafeApi.getLong(pointer);
+        return (~stored & prefix | ~(stored ^ prefix) & stored - prefix) >>> 63;
+    }
+
+    /** Brings the records of a leaf and the next leaf into the cache, and returns a number without a meaning. */
+    long touch(final long leaf)
+    {
+        long sum = 0;
+        final long next = next(leaf);
+        for (int at = 0; Arena.NULL != next && at < LEAF_LENGTH; at += BitUtil.CACHE_LINE_LENGTH)
+        {
+            sum += arena.getLong(next, at);
+        }
+        for (int slot = count(leaf) - 1; slot >= 0; slot--)
+        {
+            final long record = record(leaf, slot);
+            sum += arena.getLong(record, 0) + arena.getLong(record, TreeRecord.KEY_OFFSET);
+        }
+        return sum;
+    }
+
     void putSlot(final long node, final int slot, final long prefix, final long record)
     {
-        final UnsafeBuffer chunk = arena.chunk(node);
-        final int at = Arena.offset(node) + slot * Long.BYTES;
-        chunk.putLong(at + PREFIXES_OFFSET, prefix);
-        chunk.putLong(at + RECORDS_OFFSET, record);
+        arena.putLong(node, PREFIXES_OFFSET + slot * Long.BYTES, prefix);
+        arena.putLong(node, RECORDS_OFFSET + slot * Long.BYTES, record);
     }
 
     void putChild(final long node, final int slot, final long child)
     {
-        arena.chunk(node).putLong(Arena.offset(node) + CHILDREN_OFFSET + slot * Long.BYTES, child);
+        arena.putLong(node, CHILDREN_OFFSET + slot * Long.BYTES, child);
     }
 
     void insertSlot(
@@ -153,7 +195,10 @@ final class TreeNodes
     {
         final int count = count(node);
         Invariant.check(count < MAX_COUNT && slot <= count, "a slot is inserted where there is room", slot, count);
-        copySlots(node, slot, node, slot + 1, count - slot);
+        if (slot < count)
+        {
+            copySlots(node, slot, node, slot + 1, count - slot);
+        }
         putSlot(node, slot, prefix, record);
         if (level(node) > 0)
         {
@@ -237,11 +282,15 @@ final class TreeNodes
 
     private void putCount(final long node, final int count)
     {
+        for (int slot = count(node) - 1; slot >= count; slot--)
+        {
+            arena.putLong(node, PREFIXES_OFFSET + slot * Long.BYTES, UNUSED_PREFIX);
+        }
         arena.chunk(node).putInt(Arena.offset(node) + COUNT_OFFSET, count);
     }
 
     void putNext(final long node, final long next)
     {
-        arena.chunk(node).putLong(Arena.offset(node) + NEXT_OFFSET, next);
+        arena.putLong(node, NEXT_OFFSET, next);
     }
 }

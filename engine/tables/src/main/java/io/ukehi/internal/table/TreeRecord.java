@@ -3,7 +3,9 @@ package io.ukehi.internal.table;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -97,6 +99,11 @@ public final class TreeRecord
         return chunk.getInt(offset + VALUE_LENGTH_OFFSET);
     }
 
+    public static int valueLength(final Arena arena, final long record)
+    {
+        return arena.getInt(record, VALUE_LENGTH_OFFSET);
+    }
+
     public static int valueOffset(final UnsafeBuffer chunk, final int offset)
     {
         return offset + KEY_OFFSET + keyLength(chunk, offset);
@@ -157,6 +164,24 @@ public final class TreeRecord
         return Integer.compare(lengthA, lengthB);
     }
 
+    /** Whether a record without an expiry has a key, whose {@link #prefix} is known. */
+    public static boolean hasKey(
+        final Arena arena, final long record, final long prefix, final DirectBuffer key, final int keyOffset,
+        final int keyLength)
+    {
+        if (keyLength != arena.getInt(record, KEY_LENGTH_OFFSET))
+        {
+            return false;
+        }
+        if (keyLength > Long.BYTES)
+        {
+            return 0 == compare(key, keyOffset, keyLength, arena, record);
+        }
+        // Even the shortest block has this word. Only the bytes of the key count.
+        final long word = Long.reverseBytes(littleEndian(arena.getLong(record, KEY_OFFSET)));
+        return Long.numberOfLeadingZeros(word ^ prefix) >= keyLength * Byte.SIZE;
+    }
+
     /** Compares a key with that of a record in an arena. */
     public static int compare(
         final DirectBuffer key, final int keyOffset, final int keyLength, final Arena arena, final long record)
@@ -173,22 +198,36 @@ public final class TreeRecord
      */
     public static long hashOf(final DirectBuffer buffer, final int offset, final int keyLength, final int valueLength)
     {
-        final int end = offset + keyLength + valueLength;
+        buffer.boundsCheck(offset, keyLength + valueLength);
+        final byte[] array = buffer.byteArray();
+        long at = buffer.addressOffset() + offset;
+        int left = keyLength + valueLength;
         long hash = PRIME_3 + (((long)keyLength << 32) | valueLength);
-        int at = offset;
-        for (; at + Long.BYTES <= end; at += Long.BYTES)
+        for (; left >= Long.BYTES; left -= Long.BYTES, at += Long.BYTES)
         {
-            hash = round(hash, buffer.getLong(at, LITTLE_ENDIAN));
+            hash = round(hash, littleEndian(UnsafeApi.getLong(array, at)));
         }
         long tail = 0;
-        for (int shift = 0; at < end; at++, shift += 8)
+        if (left > 0 && keyLength + valueLength > Long.BYTES)
         {
-            tail |= (buffer.getByte(at) & 0xFFL) << shift;
+            tail = littleEndian(UnsafeApi.getLong(array, at + left - Long.BYTES)) >>> Long.SIZE - left * Byte.SIZE;
+        }
+        else
+        {
+            while (left > 0)
+            {
+                tail = tail << Byte.SIZE | UnsafeApi.getByte(array, at + --left) & 0xFFL;
+            }
         }
         hash = round(hash, tail);
         hash = (hash ^ (hash >>> 33)) * PRIME_2;
         hash = (hash ^ (hash >>> 29)) * PRIME_3;
         return hash ^ (hash >>> 32);
+    }
+
+    private static long littleEndian(final long word)
+    {
+        return LITTLE_ENDIAN == BufferUtil.NATIVE_BYTE_ORDER ? word : Long.reverseBytes(word);
     }
 
     private static long round(final long hash, final long word)

@@ -54,6 +54,10 @@ public final class TreeVerifier
         {
             lastLeaf = node;
         }
+        for (int i = count; i < TreeNodes.MAX_COUNT; i++)
+        {
+            assertEquals(-1, nodes.prefix(node, i), "an unused slot has the highest prefix");
+        }
         for (int i = 0; i < count; i++)
         {
             final long record = nodes.record(node, i);
