@@ -1,9 +1,11 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.bounded.ShortCopy;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.table.RefusedException.Reason;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,6 +23,8 @@ final class Encoder
     final Scratch key = new Scratch();
     /** For a row's value, a message or the reply. */
     final Scratch value = new Scratch();
+    /** For a value that is read. A codec gets only the value's bytes, so nothing has to be cleared. */
+    final ExpandableArrayBuffer row = new ExpandableArrayBuffer();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
     int version;
@@ -66,7 +70,7 @@ final class Encoder
         final int length = encode(codec, result, value, "the reply");
         final MutableDirectBuffer buffer = reply.buffer(checked(Envelope.HEAD_LENGTH + length));
         buffer.putByte(0, Envelope.VALUE);
-        buffer.putBytes(Envelope.HEAD_LENGTH, value.bytes, 0, length);
+        ShortCopy.copy(value.bytes, 0, buffer, Envelope.HEAD_LENGTH, length);
         reply.length(Envelope.HEAD_LENGTH + length);
     }
 

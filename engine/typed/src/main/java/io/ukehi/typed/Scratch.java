@@ -15,7 +15,14 @@ final class Scratch
     /** Clears the bytes. All of them count as used until {@link #used} is called, because a codec may throw. */
     MutableDirectBuffer cleared()
     {
-        bytes.setMemory(0, Math.min(usedLength, bytes.capacity()), (byte)0);
+        if (usedLength <= Long.BYTES)
+        {
+            bytes.putLong(0, 0);
+        }
+        else
+        {
+            bytes.setMemory(0, Math.min(usedLength, bytes.capacity()), (byte)0);
+        }
         usedLength = Integer.MAX_VALUE;
         return bytes;
     }

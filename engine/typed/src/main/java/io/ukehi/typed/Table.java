@@ -79,9 +79,9 @@ public final class Table<K, V>
             return Optional.empty();
         }
         final int keyLength = encode(key);
-        final int length = encoder.value.used(rows.get(encoder.key.bytes, 0, keyLength, encoder.value.cleared(), 0));
+        final int length = rows.get(encoder.key.bytes, 0, keyLength, encoder.row, 0);
         return Optional.ofNullable(
-            BufferTable.NOT_FOUND == length ? null : encoder.decode(values, encoder.value.bytes, 0, length));
+            BufferTable.NOT_FOUND == length ? null : encoder.decode(values, encoder.row, 0, length));
     }
 
     /** Returns whether the table has a key, without decoding its value. */

@@ -42,7 +42,19 @@ public final class Format
     /** Returns the length. Throws an {@link IllegalArgumentException} if the value has no encoding. */
     public int encode(final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
     {
-        final Output out = Output.open(checked(version));
+        checked(version);
+        // Each access to a table encodes a key. For the commonest one, the output would cost more than the access.
+        if (isKey && Plain.LONG == shape && value instanceof final Long number)
+        {
+            return KeyFormat.putLong(number, buffer, offset);
+        }
+        return encodeThroughOutput(value, buffer, offset, version);
+    }
+
+    private int encodeThroughOutput(
+        final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
+    {
+        final Output out = Output.open(version);
         try
         {
             coder.write(out, Output.notNull(value));

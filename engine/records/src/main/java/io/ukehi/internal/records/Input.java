@@ -1,9 +1,12 @@
 package io.ukehi.internal.records;
 
+import io.ukehi.internal.bounded.ShortCopy;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -15,6 +18,7 @@ final class Input
     private static final ThreadLocal<Input> OWN = ThreadLocal.withInitial(Input::new);
 
     private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
+    private final UnsafeBuffer view = new UnsafeBuffer(bytes);
     private int position;
     private int limit;
     private int version;
@@ -39,8 +43,9 @@ final class Input
         if (length > in.bytes.length)
         {
             in.bytes = new byte[in == own ? BitUtil.findNextPositivePowerOfTwo(length) : length];
+            in.view.wrap(in.bytes);
         }
-        buffer.getBytes(offset, in.bytes, 0, length);
+        ShortCopy.copy(buffer, offset, in.view, 0, length);
         in.position = 0;
         in.limit = length;
         in.version = null == outer ? version : Math.min(version, outer.version);
@@ -131,7 +136,7 @@ final class Input
 
     long getLong()
     {
-        return getFixed(Long.BYTES);
+        return view.getLong(take(Long.BYTES), BIG_ENDIAN);
     }
 
     long getSigned(final long min, final long max)
@@ -247,7 +252,13 @@ final class Input
 
     private long getVarint()
     {
-        byte next = getByte();
+        final byte first = getByte();
+        return first >= 0 ? first : getLongVarint(first);
+    }
+
+    private long getLongVarint(final byte first)
+    {
+        byte next = first;
         long value = next & 0x7F;
         for (int shift = 7; next < 0; shift += 7)
         {

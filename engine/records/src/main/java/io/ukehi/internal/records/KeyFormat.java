@@ -1,6 +1,8 @@
 package io.ukehi.internal.records;
 
+import java.nio.ByteOrder;
 import java.util.UUID;
+import org.agrona.MutableDirectBuffer;
 
 /**
  * Builds the coders of a key, whose bytes have the order of the values. Numbers have a fixed length, the highest byte
@@ -31,6 +33,13 @@ final class KeyFormat
             case final Shape.OptionalOf optional -> throw refusal(path, "an Optional");
             default -> throw refusal(path, "a collection");
         };
+    }
+
+    /** Writes a key that is one long, with the bytes of its coder. Returns the length. */
+    static int putLong(final long key, final MutableDirectBuffer buffer, final int offset)
+    {
+        buffer.putLong(offset, key ^ Long.MIN_VALUE, ByteOrder.BIG_ENDIAN);
+        return Long.BYTES;
     }
 
     private static Coder ofRecord(final Shape.RecordOf shape, final String path)

@@ -1,8 +1,12 @@
 package io.ukehi.internal.records;
 
+import io.ukehi.internal.bounded.ShortCopy;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * The bytes of one value that is being encoded. It enforces the same limits as {@link Input}. The bytes gather in an
@@ -15,6 +19,7 @@ final class Output
     private static final int MAX_CAPACITY = Limits.MAX_LENGTH + Limits.MAX_COMPONENTS * Long.BYTES;
 
     private byte[] bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
+    private final UnsafeBuffer view = new UnsafeBuffer(bytes);
     private int position;
     /** The end of the last component that is not its default. */
     private int kept;
@@ -45,7 +50,7 @@ final class Output
         {
             throw tooLong();
         }
-        buffer.putBytes(offset, bytes, 0, position);
+        ShortCopy.copy(view, 0, buffer, offset, position);
         return position;
     }
 
@@ -55,6 +60,7 @@ final class Output
         if (bytes.length > Limits.KEPT_ARRAY_LENGTH)
         {
             bytes = new byte[Limits.FIRST_ARRAY_LENGTH];
+            view.wrap(bytes);
         }
     }
 
@@ -99,7 +105,7 @@ final class Output
 
     void putLong(final long value)
     {
-        putFixed(value, Long.BYTES);
+        view.putLong(claim(Long.BYTES), value, BIG_ENDIAN);
     }
 
     void putSigned(final long value)
@@ -109,7 +115,14 @@ final class Output
 
     void putUnsigned(final long value)
     {
-        putVarint(claim(varintLength(value)), value);
+        if (0 == value >>> 7)
+        {
+            putByte((int)value);
+        }
+        else
+        {
+            putVarint(claim(varintLength(value)), value);
+        }
     }
 
     void putBytes(final byte[] source)
@@ -184,8 +197,12 @@ final class Output
             final int shift = varintLength(length) - 1;
             claim(shift);
             System.arraycopy(bytes, content, bytes, content + shift, length);
+            putVarint(lengthIndex, length);
         }
-        putVarint(lengthIndex, length);
+        else
+        {
+            bytes[lengthIndex] = (byte)length;
+        }
     }
 
     /** Returns the argument for {@link #endRecord(int)}. */
@@ -262,6 +279,7 @@ final class Output
             throw tooLong();
         }
         bytes = Arrays.copyOf(bytes, Math.min(MAX_CAPACITY, BitUtil.findNextPositivePowerOfTwo(position + length)));
+        view.wrap(bytes);
     }
 
     private static Fault tooLong()

@@ -60,6 +60,13 @@ final class PlainCoders
         {
             return in.getSigned(min, max);
         }
+
+        /** The inherited method would make two more calls through the interface. */
+        @Override
+        public void write(final Output out, final Object value)
+        {
+            out.putSigned(((Number)value).longValue());
+        }
     }
 
     private record OfOtherBits(Plain kind) implements Coder.OfBits
