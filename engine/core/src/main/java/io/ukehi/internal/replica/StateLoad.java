@@ -15,6 +15,8 @@ final class StateLoad
 {
     /** Bytes of state that are loaded in one cycle. The node does nothing else meanwhile. */
     private static final int SLICE_LENGTH = 256 * 1024;
+    /** A cycle begins no further chunk after so many records. Short ones cost far more than their bytes. */
+    private static final int SLICE_RECORDS = 2048;
 
     private final CommandApplier applier;
     private final SnapshotInput input;
@@ -26,6 +28,7 @@ final class StateLoad
     /** The table of sessions in pieces, because a growing buffer would need a multiple of its memory. */
     private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
     private int sessionsLength;
+    private int recordsInSlice;
 
     StateLoad(final CommandApplier applier, final SnapshotInput input)
     {
@@ -48,7 +51,14 @@ final class StateLoad
     /** Loads a slice. Returns chunks read. */
     int doWork()
     {
-        return reader.doWork(SLICE_LENGTH);
+        final int chunkLength = input.manifest().chunkLength();
+        int chunks = 0;
+        recordsInSlice = 0;
+        while (chunks * chunkLength < SLICE_LENGTH && recordsInSlice < SLICE_RECORDS && reader.doWork(chunkLength) > 0)
+        {
+            chunks++;
+        }
+        return chunks;
     }
 
     /** Whether all records are loaded. */
@@ -59,6 +69,7 @@ final class StateLoad
 
     private void onRecord(final int kind, final DirectBuffer buffer, final int offset, final int length)
     {
+        recordsInSlice++;
         if (RecordWriter.STATE == kind)
         {
             try
