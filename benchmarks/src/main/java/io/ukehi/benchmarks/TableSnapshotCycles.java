@@ -13,11 +13,10 @@ import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Measures the duty cycles of a replica whose table is written as a snapshot under load, left by an abandoned snapshot,
- * and loaded: {@code java -jar benchmarks.jar tables ROWS}. A cycle's time is the CPU time of its thread, commands
- * included, so other processes do not add to it. The storage is memory, and the work of the helper threads is not
- * counted. The exit code is 1 if a cycle of a snapshot takes more than 2 ms, except one of loading, during which a node
- * has no commands to apply.
+ * Measures the duty cycles of a replica whose table is written as a snapshot with and without load, left by an
+ * abandoned snapshot, and loaded: {@code java -jar benchmarks.jar tables ROWS}. A cycle's time is the CPU time of its
+ * thread, commands included, so other processes do not add to it. The storage is memory, and the work of the helper
+ * threads is not counted. The exit code is 1 if a cycle of a snapshot takes more than 2 ms.
  */
 final class TableSnapshotCycles
 {
@@ -41,6 +40,7 @@ final class TableSnapshotCycles
     private final StringBuilder report = new StringBuilder();
     private final Histogram cycles = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
     private Transfers machine;
+    private int commandsPerCycle = COMMANDS_PER_CYCLE;
     private long sessionId;
     private long sequence;
     private boolean hasBackgroundWork;
@@ -80,12 +80,15 @@ final class TableSnapshotCycles
             cycle(() -> {});
         }
         endPhase("no snapshot");
-        final long writingNs = write();
-        final long abandoningNs = abandon();
-        load();
+        long longestNs = write("writing");
+        commandsPerCycle = 0;
+        longestNs = Math.max(longestNs, write("writing idle"));
+        commandsPerCycle = COMMANDS_PER_CYCLE;
+        longestNs = Math.max(longestNs, abandon());
+        longestNs = Math.max(longestNs, load());
         sole.close();
         storage.close();
-        return Math.max(writingNs, abandoningNs);
+        return longestNs;
     }
 
     private void start()
@@ -124,7 +127,7 @@ final class TableSnapshotCycles
     {
         final long beginNs = THREADS.getCurrentThreadCpuTime();
         sole.begin(CYCLE_NS);
-        for (int i = 0; i < COMMANDS_PER_CYCLE; i++)
+        for (int i = 0; i < commandsPerCycle; i++)
         {
             propose(random.nextLong(rows), random.nextLong(rows));
         }
@@ -136,15 +139,16 @@ final class TableSnapshotCycles
         store.worker().doWork();
     }
 
-    private long write()
+    private long write(final String name)
     {
         final Replica replica = sole.replica();
+        final long lastIndex = replica.snapshotIndex();
         cycle(replica::takeSnapshot);
-        while (0 == replica.snapshotIndex())
+        while (lastIndex == replica.snapshotIndex())
         {
             cycle(() -> {});
         }
-        return endPhase("writing");
+        return endPhase(name);
     }
 
     /** The snapshot waits, as for its turn, until most rows have changed. Then the node gives it up. */
@@ -165,7 +169,7 @@ final class TableSnapshotCycles
         return Math.max(waitingNs, endPhase("abandoned"));
     }
 
-    private void load()
+    private long load()
     {
         sole.replica().stop();
         start();
@@ -181,7 +185,7 @@ final class TableSnapshotCycles
         {
             throw new IllegalStateException("the snapshot has " + machine.rowCount() + " rows");
         }
-        endPhase("loading");
+        return endPhase("loading");
     }
 
     /** Reports the cycles since the last call, and returns the longest one. */
