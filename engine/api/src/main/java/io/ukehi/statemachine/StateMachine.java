@@ -246,7 +246,8 @@ public interface StateMachine
      * The answer may turn false while a task is open, if the frozen state takes too much memory. The node asks after
      * each entry of the log, and between timers. Once the answer is false, the node writes the rest of the snapshot at
      * full speed, and commands and timers wait as long as the answer stays false. While it waits between the timers of
-     * one entry, queries wait too.
+     * one entry, queries wait or are rejected, and {@link #doBackgroundWork} and {@link #onStop} see a part of that
+     * entry.
      */
     default boolean isAppliedDuringSnapshot()
     {

@@ -19,6 +19,7 @@ import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.AppliedListener;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.SessionState;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
@@ -66,6 +67,7 @@ class ReplicaSnapshotTest
     private SnapshotStore store;
     private Replica replica;
     private long nowNs;
+    private int shutOutCount;
     private long commandCount;
 
     private void start()
@@ -576,8 +578,14 @@ class ReplicaSnapshotTest
         }
     }
 
-    private static final class Listener extends IgnoringListener
+    private final class Listener extends IgnoringListener
     {
+        @Override
+        public void onShutOut(final SessionState session)
+        {
+            shutOutCount++;
+        }
+
         @Override
         public void onRefused(final int fromId, final String reason)
         {
@@ -646,6 +654,10 @@ class ReplicaSnapshotTest
         policy = new SnapshotPolicy(0, 0, 0, 0, 40, 200, 200);
         start();
         lead();
+        while (replica.gate().open(1) < 0)
+        {
+            cycle();
+        }
         assertTrue(replica.propose(new UnsafeBuffer(new byte[16]), 0, 16) > 0);
         while (0 == replica.timerCount())
         {
@@ -680,6 +692,20 @@ class ReplicaSnapshotTest
         assertEquals(0, timers.firedWithoutRoom);
         assertEquals(Collections.nCopies(RewritingTimers.ROWS, index), timers.firedAt);
         assertEquals(List.of(RewritingTimers.ROWS), timers.queried, "no query sees a part of an entry");
+    }
+
+    @Test
+    void shouldTellAClosedSessionItsLastMessageOnlyAfterThePausedEntry()
+    {
+        final RewritingTimers timers = pauseBetweenTimers();
+        replica.gate().doWork(nowNs, clientId -> true);
+        assertEquals(0, shutOutCount);
+
+        while (timers.firedAt.size() < RewritingTimers.ROWS)
+        {
+            cycle();
+        }
+        assertEquals(1, shutOutCount);
     }
 
     /** The bytes of the log decide at which index the members take their next snapshot. */

@@ -20,6 +20,8 @@ final class RewritingTimers extends TableMachine
     /** How many timers had fired at each query. */
     final List<Integer> queried = new ArrayList<>();
     int firedWithoutRoom;
+    /** The first timer closes this session, unless it is 0. */
+    private long sessionId;
 
     private final BufferTable rows = table(1);
     private final UnsafeBuffer row = new UnsafeBuffer(new byte[1000]);
@@ -43,9 +45,19 @@ final class RewritingTimers extends TableMachine
     @Override
     protected void applyTimer(final CommandHeader header, final long timerId)
     {
+        if (firedAt.isEmpty() && 0 != sessionId)
+        {
+            services().close(sessionId);
+        }
         firedAt.add(header.index());
         firedWithoutRoom += isAppliedDuringSnapshot() ? 0 : 1;
         write(ROWS - 1 - timerId, header);
+    }
+
+    @Override
+    protected void applySessionOpened(final long openedId, final long clusterTimeNs)
+    {
+        sessionId = openedId;
     }
 
     private void write(final long key, final CommandHeader header)

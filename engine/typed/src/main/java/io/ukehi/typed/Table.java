@@ -79,6 +79,11 @@ public final class Table<K, V>
             return Optional.empty();
         }
         final int keyLength = encode(key);
+        if (!DirectBuffer.SHOULD_BOUNDS_CHECK)
+        {
+            // A codec can now read past its value, where this member's last query may have left bytes.
+            encoder.row.setMemory(0, encoder.row.capacity(), (byte)0);
+        }
         final int length = rows.get(encoder.key.bytes, 0, keyLength, encoder.row, 0);
         return Optional.ofNullable(
             BufferTable.NOT_FOUND == length ? null : encoder.decode(values, encoder.row, 0, length));

@@ -514,8 +514,11 @@ public final class SessionGate
             }
             else if (session.isClosed())
             {
-                // The client may have missed it, as when the leader changed.
-                listener.onShutOut(session);
+                // The client may have missed it, as when the leader changed. A paused entry may still send it messages.
+                if (!applier.isBetweenTimers())
+                {
+                    listener.onShutOut(session);
+                }
                 isAnyAway = true;
                 continue;
             }
