@@ -1,0 +1,59 @@
+package io.ukehi.internal.settings;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/**
+ * The value of a setting as people type it. A shell removes quotes and expands {@code ~}, but a file of properties, the
+ * options of a container and many unit files do not.
+ */
+public final class TypedText
+{
+    /** Straight quotes, and those that a word processor makes of them. */
+    private static final Pattern QUOTED =
+        Pattern.compile("\"(.*)\"|'(.*)'|[\u201c\u201e](.*)[\u201d\u201c]|\u2018(.*)\u2019");
+
+    /** A quote at only one end, a byte order mark, a variable, a comment after the value, or another user's home. */
+    private static final Pattern NOT_LITERAL =
+        Pattern.compile("^[\"'~\uFEFF]|[\"']$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#");
+
+    private TypedText()
+    {
+    }
+
+    /** The text without the quotes around it, if it has any. */
+    public static String unquoted(final String text)
+    {
+        return QUOTED.matcher(text).matches() ? text.substring(1, text.length() - 1).strip() : text;
+    }
+
+    /**
+     * The directory that a text means. If one exists under exactly that name, it is that one: releases up to 0.3.0 took
+     * every character literally, and a member must find its log again.
+     *
+     * @throws IllegalArgumentException if the text probably means another directory than it names.
+     */
+    public static String directory(final String text)
+    {
+        if (Files.exists(Path.of(text)))
+        {
+            return text;
+        }
+        final String name = withHome(unquoted(text));
+        if (NOT_LITERAL.matcher(name).find() && !Files.exists(Path.of(name)))
+        {
+            throw new IllegalArgumentException(text);
+        }
+        return name;
+    }
+
+    /** Expands a leading {@code ~/}, unless a file has that very name. A shell does not in {@code --option=~/x}. */
+    public static String withHome(final String name)
+    {
+        final String home = System.getProperty("user.home", "");
+        // A user without an entry in the list of users has the home "?".
+        return ("~".equals(name) || name.startsWith("~/")) && Path.of(home).isAbsolute() &&
+            !Files.exists(Path.of(name)) ? home + name.substring(1) : name;
+    }
+}
