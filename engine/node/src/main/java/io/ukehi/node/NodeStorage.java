@@ -16,6 +16,7 @@ import io.ukehi.internal.replica.SnapshotStart;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotException;
+import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
@@ -81,6 +82,8 @@ final class NodeStorage
             .hasPeers(hasPeers())
             .errorHandler(errors)
             .hasSnapshots(SnapshotStore.isIn(snapshotStorage))
+            .snapshotIndex(() -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig())
+                .map(SnapshotManifest::index).orElse(0L))
             .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
             .bootId(BootId.read());
@@ -107,11 +110,16 @@ final class NodeStorage
         return context.joining() || context.addresses.size() > 1;
     }
 
+    private SnapshotConfig snapshotConfig()
+    {
+        return new SnapshotConfig(
+            context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention());
+    }
+
     /** Opens the snapshots after the log, and makes the log continue the newest one. */
     private void openSnapshots()
     {
-        snapshots = SnapshotStore.open(snapshotStorage, new SnapshotConfig(
-            context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention()));
+        snapshots = SnapshotStore.open(snapshotStorage, snapshotConfig());
         snapshots.errorHandler(errors);
         snapshots.damaged().forEach(name -> errors.onError(
             new SnapshotException("the snapshot " + name + " was damaged, and set aside")));

@@ -46,6 +46,7 @@ public final class WalReader implements AutoCloseable
     private final LogTail tail = new LogTail();
     /** Sequence of the newest segment that should exist. */
     private final long newestExpected;
+    private long brokenSequence = SegmentScan.NO_SEQUENCE;
     private final SegmentFiles files;
     private final List<SegmentScan> scans;
     private SegmentScan scan;
@@ -201,6 +202,7 @@ public final class WalReader implements AutoCloseable
         if (null != scan.fault())
         {
             faults.add(scan.fault());
+            brokenSequence = scan.sequence();
             hasHole = true;
             isDone = true;
             while (position < scans.size())
@@ -247,6 +249,13 @@ public final class WalReader implements AutoCloseable
     {
         Invariant.check(null != scan && count > 0, "next() has moved to an entry");
         return entry;
+    }
+
+    /** As {@link SegmentFiles#before}. Reads the remaining entries first. */
+    public List<String> segmentsBeforeLog(final long snapshotIndex)
+    {
+        return !report().hasHole() || SegmentScan.NO_SEQUENCE == brokenSequence ?
+            List.of() : files.before(brokenSequence, newestExpected, () -> snapshotIndex);
     }
 
     /** The report on the whole log. Reads the remaining entries first. */

@@ -7,6 +7,7 @@ import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
+import java.util.function.LongSupplier;
 import org.agrona.BitUtil;
 import org.agrona.ErrorHandler;
 
@@ -31,6 +32,7 @@ public final class LogConfig
     CorruptionPolicy corruptionPolicy = CorruptionPolicy.REFUSE_START;
     boolean hasPeers = true;
     boolean hasSnapshots;
+    LongSupplier snapshotIndex = () -> 0;
     long bootId;
     long logId;
     long secret;
@@ -109,6 +111,13 @@ public final class LogConfig
     public LogConfig hasSnapshots(final boolean value)
     {
         hasSnapshots = value;
+        return this;
+    }
+
+    /** Finds the index of the newest intact snapshot, or 0. Only a start that finds damage asks. */
+    public LogConfig snapshotIndex(final LongSupplier finder)
+    {
+        snapshotIndex = finder;
         return this;
     }
 

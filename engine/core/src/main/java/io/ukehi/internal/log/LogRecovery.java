@@ -17,6 +17,7 @@ import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.RecoveryCase;
+import io.ukehi.log.StorageException;
 import io.ukehi.log.WalFault;
 import java.util.List;
 import org.agrona.CloseHelper;
@@ -84,6 +85,11 @@ final class LogRecovery
         try
         {
             recovery = new LogRecovery(storage, config, segmentsFile);
+            if (recovery.dropSegmentsBeforeLog())
+            {
+                recovery.found.close();
+                recovery = new LogRecovery(storage, config, segmentsFile);
+            }
             final WalFault fault = recovery.checkFault();
             while (recovery.repairHeader())
             {
@@ -115,6 +121,36 @@ final class LogRecovery
             throw new CorruptionException(fault, config.hasPeers);
         }
         return fault;
+    }
+
+    /**
+     * Sets aside the segments before the log, if the damage is among them. Otherwise they would be kept, and the log
+     * after them would be dropped.
+     *
+     * @return whether it did. Then the log must be read once more.
+     */
+    private boolean dropSegmentsBeforeLog()
+    {
+        final List<String> names = null == broken || !segmentsFile.isKnown() ?
+            List.of() : files.before(broken.sequence(), segmentsFile.newest(), config.snapshotIndex);
+        if (names.isEmpty())
+        {
+            return false;
+        }
+        final String what = SegmentFiles.describeLeftOver(names);
+        if (CorruptionPolicy.REFUSE_START == config.corruptionPolicy)
+        {
+            final WalFault fault = broken.fault();
+            throw new CorruptionException(new WalFault(fault.row(), fault.file(), fault.offset(), fault.index(),
+                fault.expectedCrc(), fault.foundCrc(), fault.what() + ". " + what + ", so you may move them away"),
+                config.hasPeers);
+        }
+        // The oldest first, as a snapshot removes them.
+        final DamagedFiles aside = new DamagedFiles(storage);
+        names.forEach(aside::rename);
+        config.errorHandler.onError(new StorageException(what + ", so nothing is lost. They are set aside as " +
+            aside.names().getFirst() + " and so on, which you may delete"));
+        return true;
     }
 
     /**

@@ -45,6 +45,14 @@ public final class NativeSegmentScan extends SegmentScan
         return marks;
     }
 
+    /** The first index in a header that is intact, and right for this file and log; otherwise 0. */
+    long claimedFirstIndex()
+    {
+        // This scan may have ended, and its file may have released the memory in which it has read the header.
+        final NativeSegmentScan fresh = new NativeSegmentScan(sequence(), file(), marks, logId, isNewest, isSynced);
+        return RecoveryTable.Header.VALID == fresh.header(new LogTail(), NO_SEQUENCE) ? fresh.before.index() + 1 : 0;
+    }
+
     @Override
     public boolean begin(final LogTail tail, final long sequenceBefore)
     {

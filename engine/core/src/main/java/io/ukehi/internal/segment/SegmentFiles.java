@@ -7,6 +7,7 @@ import io.ukehi.log.WalFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -203,6 +204,40 @@ public final class SegmentFiles implements AutoCloseable
     public List<StorageFile> unused()
     {
         return files.subList(used, files.size());
+    }
+
+    /**
+     * The segments that lie before the log, if damage has ended the entries among them. A second copy into a directory
+     * leaves such segments, which the member has removed meanwhile. The log begins with the last segment that a
+     * snapshot reaches, so nothing is lost without them.
+     *
+     * @param broken        sequence of the segment in which the damage is.
+     * @param newest        sequence of the newest segment that the member has made; later files are not the log's.
+     * @param snapshotIndex of the newest intact snapshot. It is not asked for a log of one segment.
+     * @return their names, the oldest first; empty if the damage is in the log itself.
+     */
+    public List<String> before(final long broken, final long newest, final LongSupplier snapshotIndex)
+    {
+        final long reached = used > 1 && isSynced ? snapshotIndex.getAsLong() + 1 : 0;
+        for (int i = used - 1; reached > 1 && i > 0 && sequences.get(i) >= broken; i--)
+        {
+            final long first = scans.get(i) instanceof final NativeSegmentScan scan ? scan.claimedFirstIndex() : 0;
+            if (first > 1 && first <= reached && sequences.get(i) <= newest)
+            {
+                // Damage in this very segment counts only if it is that the segment does not continue the one before.
+                final boolean isBefore =
+                    sequences.get(i) > broken || RecoveryCase.BROKEN_SEQUENCE == scans.get(i).ending();
+                return isBefore ? files.subList(0, i).stream().map(StorageFile::name).toList() : List.of();
+            }
+        }
+        return List.of();
+    }
+
+    /** Describes a result of {@link #before} for people. */
+    public static String describeLeftOver(final List<String> names)
+    {
+        return "The segments up to " + names.getLast() + " are damaged, or left over from an earlier copy into this " +
+            "directory. A snapshot has their commands";
     }
 
     /** Sequence for a new segment. */

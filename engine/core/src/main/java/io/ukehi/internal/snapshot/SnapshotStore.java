@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
@@ -68,6 +70,30 @@ public final class SnapshotStore
     public static boolean isIn(final Storage storage)
     {
         return Stream.of(storage.list()).anyMatch(SnapshotFiles::isOurs);
+    }
+
+    /** The snapshot that {@link #open} would find to be the newest. Changes nothing, and takes as long. */
+    public static Optional<SnapshotManifest> newestIntact(final Storage storage, final SnapshotConfig config)
+    {
+        final SnapshotStore store = new SnapshotStore(storage, config);
+        // The names begin with the index and the term.
+        for (final String name : new TreeSet<>(List.of(storage.list())).reversed())
+        {
+            final SnapshotManifest manifest = SnapshotFiles.isOurs(name) && name.endsWith(SnapshotFiles.MANIFEST) ?
+                readManifest(storage, name) : null;
+            if (null != manifest && SnapshotFiles.stemOf(name).equals(SnapshotFiles.stem(manifest)) &&
+                store.isOurs(manifest) && store.isValid(manifest))
+            {
+                return Optional.of(manifest);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The names of a snapshot's files in a directory. */
+    public static List<String> filesOf(final Storage storage, final SnapshotManifest manifest)
+    {
+        return Stream.of(storage.list()).filter(name -> name.startsWith(SnapshotFiles.stem(manifest) + '.')).toList();
     }
 
     private void find()

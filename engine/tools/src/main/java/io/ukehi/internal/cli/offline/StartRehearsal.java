@@ -3,13 +3,18 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.inspect.SegmentReport;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.RecoveryReport;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.SegmentScan;
 import io.ukehi.internal.segment.WalFormat;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.internal.storage.Storage;
@@ -17,7 +22,9 @@ import io.ukehi.log.CorruptionException;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.Durability;
 import io.ukehi.log.StorageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Finds out what a node would do at a start on a data directory. It runs the node's recovery, but keeps all changes in
@@ -52,11 +59,23 @@ public final class StartRehearsal
                 .maxPayloadLength(0)
                 .durability(null != mark && mark.isUnsynced() ? Durability.ASYNC : Durability.BATCH)
                 .corruptionPolicy(policy)
+                .snapshotIndex(() ->
+                    Optional.ofNullable(snapshotOf(directory, found)).map(SnapshotManifest::index).orElse(0L))
                 .bootId(bootId)
                 .logId(logId), () -> 0);
             log.abandon();
             return log.recovery();
         }
+    }
+
+    /** The newest intact snapshot in a data directory; null if there is none. Changes nothing. */
+    static SnapshotManifest snapshotOf(final Path source, final WalReport found)
+    {
+        final Path directory = source.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        final IdentityFile.Identity owner = found.identity();
+        return null == owner || !Files.isDirectory(directory) ? null : SnapshotStore.newestIntact(
+            new ReadOnlyStorage(directory), new SnapshotConfig(owner.clusterId(), owner.groupId(),
+            SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT)).orElse(null);
     }
 
     /** The log id in the first native segment, for a directory without an identity; 0 if there is none. */

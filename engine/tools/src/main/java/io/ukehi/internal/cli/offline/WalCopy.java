@@ -4,24 +4,34 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Refusal;
+import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderLogs;
+import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.internal.segment.WalFormat;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
+import io.ukehi.internal.storage.ReadOnlyStorage;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Mixin;
@@ -32,8 +42,8 @@ import picocli.CommandLine.Parameters;
  * Copies the entries of a {@link WalReader} to an empty directory, as a native log on which a node can start. {@code
  * ukehi wal convert} and {@code ukehi wal salvage} use it, with its options.
  * <p>
- * It writes term and vote, then the log, which it closes cleanly, and the identity last. A node refuses a directory
- * with a log and no identity, so it never starts on an unfinished copy.
+ * It writes term and vote, then the log, which it closes cleanly, then the snapshot, and the identity last. A node
+ * refuses a directory with a log and no identity, so it never starts on an unfinished copy.
  * <p>
  * <b>Term and vote.</b> The copy keeps a valid record of the source, but its term is at least that of the last entry.
  * If the source has none, the member's votes are unknown. Then the copy begins in a term after that of the last entry
@@ -125,6 +135,8 @@ final class WalCopy
     private Result copyLocked(final boolean mayLeaveOut)
     {
         final WalReport found = WalReader.inspect(source);
+        final SnapshotManifest snapshot = StartRehearsal.snapshotOf(source, found);
+        refuseSegmentsBeforeLog(found, snapshot);
         checkSource(found, mayLeaveOut);
         try (FileStorage storage = FileStorage.open(target))
         {
@@ -137,7 +149,7 @@ final class WalCopy
             }
             try (WalReader reader = WalReader.open(source))
             {
-                return copy(reader, found, storage);
+                return copy(reader, found, snapshot, storage);
             }
         }
     }
@@ -180,7 +192,62 @@ final class WalCopy
         }
     }
 
-    private Result copy(final WalReader reader, final WalReport found, final Storage storage)
+    /** The copy would have only the stale entries, and none of the log. */
+    private void refuseSegmentsBeforeLog(final WalReport found, final SnapshotManifest snapshot)
+    {
+        if (null == snapshot || !found.hasHole())
+        {
+            return;
+        }
+        try (WalReader reader = WalReader.open(source))
+        {
+            final List<String> names = reader.segmentsBeforeLog(snapshot.index());
+            if (!names.isEmpty())
+            {
+                throw new StorageException(SegmentFiles.describeLeftOver(names) +
+                    ", and this command would drop the later ones. Move those segments away, and start the member");
+            }
+        }
+    }
+
+    /** A member that has lost entries must not vote until it has them again. A member that is alone has no choice. */
+    private static void doubtIfShort(
+        final WalReport found, final SnapshotManifest snapshot, final Storage storage, final long term)
+    {
+        if ((found.hasHole() || 0 != found.doubt().doubtfulTo()) &&
+            Configuration.decode(snapshot.members()).voters().length > 1)
+        {
+            try (DoubtFile doubt = DoubtFile.open(storage))
+            {
+                doubt.raise(DoubtFile.UNBOUNDED, term, DoubtFile.Reason.DAMAGE);
+            }
+        }
+    }
+
+    /** A log whose beginning a snapshot has replaced does not start without that snapshot. */
+    private void copySnapshot(final SnapshotManifest snapshot)
+    {
+        final Path from = source.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        final Path to = target.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
+        try (FileStorage copy = FileStorage.open(to))
+        {
+            for (final String name : SnapshotStore.filesOf(new ReadOnlyStorage(from), snapshot))
+            {
+                try (FileChannel written = FileChannel.open(Files.copy(from.resolve(name), to.resolve(name))))
+                {
+                    written.force(true);
+                }
+            }
+            copy.fsyncDirectory();
+        }
+        catch (final IOException ex)
+        {
+            throw new StorageException("cannot copy the snapshot: " + FileErrors.explain(ex), ex);
+        }
+    }
+
+    private Result copy(
+        final WalReader reader, final WalReport found, final SnapshotManifest snapshot, final Storage storage)
     {
         final boolean isVoteLost = 0 == found.hardState().validCopies();
         final boolean keepsVote = !isVoteLost && found.hardState().term() >= found.lastTerm();
@@ -193,6 +260,11 @@ final class WalCopy
         // With a new id, the segments of the source cannot be mistaken for those of the copy.
         final long logId = ThreadLocalRandom.current().nextLong() | 1;
         final long entries = copyLog(reader, found, storage, logId);
+        if (null != snapshot)
+        {
+            copySnapshot(snapshot);
+            doubtIfShort(found, snapshot, storage, term);
+        }
         final IdentityFile.Identity owner = found.identity();
         if (null != owner)
         {
