@@ -95,7 +95,8 @@ final class PartSettings
         return new DriverSettings(
             context.memberId(), context.addresses.size() - 1, context.joining(), context.sessionLimit(),
             DriverMode.EXTERNAL == context.driverMode(), DriverMode.INVOKER == context.driverMode(),
-            context.aeronDirectoryName(), context.isAeronDirectoryOwn, context.idleStrategyName()::newStrategy);
+            context.aeronDirectoryName(), context.isAeronDirectoryOwn, context.idleStrategyName()::newStrategy,
+            NodeAddress.isWildcard(context.listen().host()) ? context.own().host() : null);
     }
 
     AeronPeersContext peersContext()

@@ -15,6 +15,7 @@ import org.agrona.concurrent.IdleStrategy;
  * @param directoryName  the driver's directory.
  * @param isDirectoryOwn whether no other driver can use that directory.
  * @param idleStrategy   makes one for each thread of the driver.
+ * @param knownHost      the member's host among the members, if it listens at all addresses; otherwise null.
  */
 public record DriverSettings(
     int memberId,
@@ -25,6 +26,7 @@ public record DriverSettings(
     boolean isInvoked,
     String directoryName,
     boolean isDirectoryOwn,
-    Supplier<IdleStrategy> idleStrategy)
+    Supplier<IdleStrategy> idleStrategy,
+    String knownHost)
 {
 }

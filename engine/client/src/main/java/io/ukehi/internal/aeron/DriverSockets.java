@@ -4,11 +4,15 @@ import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.CongestionControlSupplier;
 import io.aeron.driver.DefaultCongestionControlSupplier;
+import io.aeron.driver.DutyCycleTracker;
 import io.aeron.driver.MediaDriver;
 import io.ukehi.internal.thread.CompiledApart;
 import io.ukehi.internal.thread.Sleeper;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -41,6 +45,12 @@ public final class DriverSockets
     DriverSecurity security;
     /** Null unless the driver is a member's. */
     ClientStreams clientStreams;
+
+    /** The address by which a member is known that listens at all addresses; otherwise null. */
+    InetAddress ownAddress;
+
+    /** The endpoints that have a {@link SecondSocket}. A member's driver has only one thread. */
+    final List<ReceiveEndpoint> withSecond = new ArrayList<>();
 
     private final Sleeper sleeper;
     private final IdleFrameFilter heartbeats = new IdleFrameFilter();
@@ -90,6 +100,17 @@ public final class DriverSockets
         return this;
     }
 
+    /** Before a member's driver is launched, with {@link DriverSettings#knownHost()}. Returns this. */
+    DriverSockets knownAs(final String host)
+    {
+        final InetSocketAddress address = null == host ? null : new InetSocketAddress(host, 0);
+        // The wildcard answers from the right address if it was asked at the first address of loopback.
+        final boolean isNeeded = null != address && !address.isUnresolved() &&
+            !address.getAddress().getHostAddress().matches("127\\.0\\.0\\.1|(0:){7}1");
+        ownAddress = isNeeded ? address.getAddress() : null;
+        return this;
+    }
+
     /**
      * Sets up a driver's context before the driver is launched. Endpoints from Aeron's own system properties stay.
      *
@@ -111,12 +132,42 @@ public final class DriverSockets
             context.receiveChannelEndpointSupplier((channel, dispatcher, statusIndicator, ctx) ->
                 new ReceiveEndpoint(channel, dispatcher, statusIndicator, ctx, this));
         }
+        FamilyPorts.applyTo(context);
+        if (null != ownAddress)
+        {
+            // Aeron lets nobody add a socket to its receiver, but it calls this in each of the receiver's cycles.
+            context.receiverDutyCycleTracker(new DutyCycleTracker()
+            {
+                @Override
+                public void reportMeasurement(final long durationNs)
+                {
+                    pollSecondSockets(context);
+                }
+            });
+        }
         if (null != sleeper)
         {
             lossTimer = new LossTimer(context);
             context.unicastFeedbackDelayGenerator(lossTimer);
         }
         return context;
+    }
+
+    private void pollSecondSockets(final MediaDriver.Context context)
+    {
+        // An iterator would be garbage.
+        for (int i = 0; i < withSecond.size(); i++)
+        {
+            try
+            {
+                withSecond.get(i).pollSecond(context.receiverCachedNanoClock().nanoTime());
+            }
+            catch (final RuntimeException ex)
+            {
+                // The rest of the receiver's cycle must still run.
+                context.countedErrorHandler().onError(ex);
+            }
+        }
     }
 
     /**

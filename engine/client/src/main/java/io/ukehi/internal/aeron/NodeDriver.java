@@ -171,7 +171,9 @@ public final class NodeDriver implements AutoCloseable
         if (!settings.isExternal())
         {
             own = EmbeddedDriver.ofNode(settings, directoryName, lengthPerPeer,
-                new DriverSockets(sleeper).securedBy(security).limitedBy(clientStreams), threads, linkErrors, clock);
+                new DriverSockets(sleeper).securedBy(security).limitedBy(clientStreams)
+                    .knownAs(settings.knownHost()),
+                threads, linkErrors, clock);
             directoryName = own.directoryName();
             return EmbeddedDriver.clientContext(directoryName, threads).driverAgentInvoker(own.invoker());
         }

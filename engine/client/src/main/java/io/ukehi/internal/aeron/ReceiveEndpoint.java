@@ -15,10 +15,13 @@ import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.ukehi.internal.connection.StreamNeed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -64,6 +67,9 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     /** Whether one read may return several datagrams. */
     private boolean isJoining;
     private int imageCount;
+    /** Null unless a member listens at all addresses, and is known by one of them. */
+    private SecondSocket second;
+    private ReadPace secondPace;
 
     ReceiveEndpoint(
         final UdpChannel channel,
@@ -86,13 +92,67 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     public void openDatagramChannel(final AtomicCounter statusIndicator)
     {
         super.openDatagramChannel(statusIndicator);
+        if (null != sockets.ownAddress && udpChannel.remoteData().getAddress().isAnyLocalAddress() &&
+            0 != udpChannel.remoteData().getPort())
+        {
+            openOwnAddress();
+        }
         sockets.onOpen(receiveDatagramChannel, pace);
         isJoining = sockets.isOffloading() && UdpOffload.join(receiveDatagramChannel);
+    }
+
+    /** Aeron gets the socket with most traffic: that of the member's own address, unless that is on loopback. */
+    private void openOwnAddress()
+    {
+        try
+        {
+            final DatagramChannel own = SecondSocket.openBeside(receiveDatagramChannel, sockets.ownAddress);
+            if (null != own)
+            {
+                final boolean isOwnFirst = !sockets.ownAddress.isLoopbackAddress();
+                second = new SecondSocket(isOwnFirst ? receiveDatagramChannel : own);
+                secondPace = new ReadPace(SILENCE_SHIFT, MAX_INTERVAL_NS, clock.nanoTime());
+                receiveDatagramChannel = isOwnFirst ? own : receiveDatagramChannel;
+                sendDatagramChannel = receiveDatagramChannel;
+                sockets.onOpen(second.channel, secondPace);
+                sockets.withSecond.add(this);
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Receiver's thread, in each of its cycles. */
+    void pollSecond(final long nowNs)
+    {
+        if (!sockets.isReading || !secondPace.isDue(nowNs) || !second.channel.isOpen())
+        {
+            return;
+        }
+        final ByteBuffer datagram = second.buffer.byteBuffer();
+        int count = 0;
+        for (InetSocketAddress from; count < MAX_DATAGRAMS && null != (from = second.receive(datagram)); count++)
+        {
+            if (null == sealed || sealed.open(datagram, from, nowNs))
+            {
+                second.onHeard(from);
+                bytesReceived.getAndAddRelease(datagram.position());
+                if (dispatch(second.buffer, datagram.position(), from, 0) < datagram.position())
+                {
+                    sockets.onIdleWork(-1);
+                }
+            }
+        }
+        secondPace.onRead(nowNs, count > 0);
     }
 
     @Override
     public void close()
     {
+        sockets.withSecond.remove(this);
+        CloseHelper.close(second);
         super.close();
         sockets.onClose();
     }
@@ -119,6 +179,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
         {
             from = i < MAX_DROPPED_READS ? super.receive(buffer) : null;
         }
+        if (null != second && null != from)
+        {
+            second.onOtherSocket(from);
+        }
         return from;
     }
 
@@ -127,7 +191,13 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
     public int sendTo(final ByteBuffer buffer, final InetSocketAddress address)
     {
         return null == sealed ?
-            super.sendTo(buffer, address) : sealed.send(buffer, datagram -> super.sendTo(datagram, address));
+            toSocket(buffer, address) : sealed.send(buffer, datagram -> toSocket(datagram, address));
+    }
+
+    private int toSocket(final ByteBuffer datagram, final InetSocketAddress address)
+    {
+        return null != second && second.hasHeard(address) ?
+            second.send(datagram, address, errorHandler) : super.sendTo(datagram, address);
     }
 
     /**
@@ -218,6 +288,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
                 0 == udpChannel().socketRcvbufLength())
             {
                 receiveDatagramChannel.setOption(StandardSocketOptions.SO_RCVBUF, StreamWindow.MAX_LENGTH);
+                if (null != second)
+                {
+                    second.channel.setOption(StandardSocketOptions.SO_RCVBUF, StreamWindow.MAX_LENGTH);
+                }
             }
             bufferLength = receiveDatagramChannel.getOption(StandardSocketOptions.SO_RCVBUF);
         }

@@ -75,12 +75,13 @@ public final class SharedDriver implements AutoCloseable
         this.clientStreams = clientStreams;
         final DriverSettings all = new DriverSettings(
             settings.memberId(), settings.peerCount(), settings.isJoining(), groupCount * settings.sessionLimit(),
-            false, true, settings.directoryName(), settings.isDirectoryOwn(), settings.idleStrategy());
+            false, true, settings.directoryName(), settings.isDirectoryOwn(), settings.idleStrategy(),
+            settings.knownHost());
         this.errors = new LinkErrors(errors, clock);
         retryNs = clock.nanoTime();
         launcher = () -> EmbeddedDriver.ofNode(all, all.directoryName(), groupCount * lengthPerPeer,
             new DriverSockets(isWaiting ? sleeper : null).securedBy(security).limitedBy(clientStreams)
-                .onStream(readyGroups::onDatagram),
+                .knownAs(all.knownHost()).onStream(readyGroups::onDatagram),
             threads, this.errors, clock);
         try
         {

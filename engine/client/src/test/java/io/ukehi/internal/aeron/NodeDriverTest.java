@@ -53,7 +53,7 @@ class NodeDriverTest
     private void open(final boolean isExternal)
     {
         open(new DriverSettings(1, 0, false, 128, isExternal, !isExternal,
-            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new));
+            directory.resolve("driver").toString(), false, BusySpinIdleStrategy::new, null));
     }
 
     private void open(final DriverSettings settings)
@@ -106,7 +106,7 @@ class NodeDriverTest
             return WaitForWork.LOOK;
         }, YieldingIdleStrategy.INSTANCE);
         final DriverSettings settings = new DriverSettings(
-            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing);
+            1, 0, false, 128, false, false, directory.resolve("driver").toString(), false, () -> failing, null);
         shared = isShared ?
             new SharedDriver(settings, 2, 0, false, null, null, new ErrorLog(errors::add), SystemNanoClock.INSTANCE) :
             null;
