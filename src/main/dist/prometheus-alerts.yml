@@ -145,3 +145,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is refusing clients: see ukehi.session.limit"
           runbook: monitoring.md#alerts
+      - alert: UkehiCertificateEndsSoon
+        expr: ukehi_certificate_renewal_due == 1 unless ukehi_certificate_expiry_timestamp_seconds <= time()
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }}, or one of its CAs, expires soon"
+          runbook: monitoring.md#alerts
+      - alert: UkehiCertificateExpired
+        expr: ukehi_certificate_expiry_timestamp_seconds <= time()
+        labels: {severity: critical}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }}, or one of its CAs, has expired"
+          runbook: monitoring.md#alerts

@@ -114,3 +114,18 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="UkehiLearnerBehind", instance="a"}', value: 1}
+  - name: one certificate is new, one is due for renewal, and one has expired
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_certificate_expiry_timestamp_seconds{job="pods", instance="a"}', values: 31000000x40}
+      - {series: 'ukehi_certificate_renewal_due{job="pods", instance="a"}', values: 0x40}
+      - {series: 'ukehi_certificate_expiry_timestamp_seconds{job="pods", instance="b"}', values: 86400x40}
+      - {series: 'ukehi_certificate_renewal_due{job="pods", instance="b"}', values: 1x40}
+      - {series: 'ukehi_certificate_expiry_timestamp_seconds{job="pods", instance="c"}', values: 300x40}
+      - {series: 'ukehi_certificate_renewal_due{job="pods", instance="c"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiCertificateEndsSoon", instance="b"}', value: 1}
+          - {labels: '{alertname="UkehiCertificateExpired", instance="c"}', value: 1}

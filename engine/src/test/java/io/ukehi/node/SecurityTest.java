@@ -14,6 +14,7 @@ import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.internal.aeron.AsyncPublication;
 import io.ukehi.internal.aeron.DriverSecurity;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.security.Pki;
 import io.ukehi.internal.transport.AeronFrontendPort;
 import io.ukehi.internal.transport.ClientFrontend;
@@ -21,7 +22,9 @@ import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.ClientHandler;
 import io.ukehi.internal.transport.DropCounters;
 import io.ukehi.kv.KvClient;
+import io.ukehi.kv.KvEntry;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.kv.KvWatchListener;
 import io.ukehi.node.NodeCounters.Kind;
 import io.ukehi.once.RequestKey;
 import io.ukehi.once.Settlement;
@@ -40,8 +43,10 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +54,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.HttpsURLConnection;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.json.JSONObject;
@@ -216,6 +222,88 @@ class SecurityTest
         assertFalse(cluster.node(1).client().submit(key, command).join().isRepeated());
         assertTrue(cluster.node(2).client().submit(key, command).join().isRepeated());
         assertTrue(cluster.node(3).client().submit(key, command).join().isRepeated());
+    }
+
+    private HttpsURLConnection https(final String path, final Path files) throws IOException
+    {
+        final HttpsURLConnection request =
+            (HttpsURLConnection)URI.create("https://localhost:" + clientPort(1) + path).toURL().openConnection();
+        request.setSSLSocketFactory(Credentials.load(files, false).socketsToMembers());
+        request.setHostnameVerifier((host, session) -> true);
+        request.setRequestProperty("Connection", "close");
+        return request;
+    }
+
+    @Test
+    void shouldAnswerHttpsOnlyToItsOwnCertificatesAndStillAskForTheToken() throws Exception
+    {
+        final Path token =
+            Files.writeString(directory.resolve("token"), "\"0123456789abcdef\" \r\n", StandardCharsets.UTF_16);
+        TestCluster.put(start(1, context -> secure(context).httpToken("@" + token)), "key", SECRET);
+        assertEquals(200, https("/health/ready", pki.of("grafana")).getResponseCode());
+
+        for (final String given : List.of("wrong", "0123456789abcdef"))
+        {
+            final HttpsURLConnection backup = https("/admin/backup", pki.of("grafana"));
+            backup.setRequestMethod("POST");
+            backup.setRequestProperty("Authorization", "Bearer " + given);
+            assertEquals("wrong".equals(given), 401 == backup.getResponseCode());
+        }
+
+        final Path guest = new Pki(directory.resolve("other")).issue("guest", Role.ADMIN);
+        final String distrust = assertThrows(IOException.class, () -> https("/", guest).connect()).getMessage();
+        assertTrue(distrust.contains("to which no CA in ca.crt leads"), distrust);
+        Files.writeString(guest.resolve("ca.crt"), pki.certificate(), StandardOpenOption.APPEND);
+        assertThrows(IOException.class, () -> https("/health/ready", guest).getResponseCode());
+        await(() ->
+            cluster.errors().stream().anyMatch(error -> error.getMessage().contains("'CN=guest, OU=ukehi-admin'")));
+    }
+
+    @Test
+    void shouldLetAReaderOpenTheFirstWatchAndTellItWhichRoleAnOperationNeeds() throws Exception
+    {
+        final UkehiNode node = start(1, this::secure);
+        ((KvStateMachine)node.context().stateMachine()).startWatchesWith(node::submit);
+        TestCluster.put(node, "key", "before");
+        final UkehiClient reader = own(UkehiClient.openForQueries(client("grafana")));
+        final List<String> seen = new ArrayList<>();
+        new KvClient(reader).watch("key", 0, new KvWatchListener()
+        {
+            @Override
+            public void onPut(final KvEntry entry)
+            {
+                seen.add(new String(entry.value(), ISO_8859_1));
+            }
+
+            @Override
+            public void onDelete(final byte[] key, final long revision)
+            {
+                seen.add("deleted");
+            }
+        });
+        TestCluster.put(node, "key", "after");
+        await(() -> reader.poll((id, outcome, code, index, token, buffer, offset, length) -> {}) >= 0 &&
+            !seen.isEmpty());
+        assertEquals(List.of("after"), seen);
+
+        assertEquals(AdminOutcome.INVALID, reader.stepDown(TIMEOUT));
+        assertTrue(reader.lastAdminText().contains("needs the role admin"), reader.lastAdminText());
+    }
+
+    @Tag("long")
+    @Test
+    void shouldShowThatItsCertificateHasExpiredUntilItIsRenewed() throws Exception
+    {
+        pki.issue("host1", Role.MEMBER, Duration.ofSeconds(6));
+        final UkehiNode node = start(1, this::secure);
+        assertTrue(page("/metrics").contains("\nukehi_certificate_renewal_due 1"));
+
+        await(() -> node.health().reason().contains("is valid only from"));
+        assertTrue(page("/status").contains("\"isCertificateRefused\":true"));
+
+        pki.issue("host1", Role.MEMBER);
+        await(() -> page("/metrics").contains("\nukehi_certificate_renewal_due 0"));
+        assertFalse(node.health().reason().contains("certificate"));
     }
 
     @Tag("long")

@@ -1,8 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,11 +40,8 @@ final class FailoverFiles
     void write(final Path directory) throws IOException
     {
         Files.createDirectories(directory);
-        try (PrintStream json = new PrintStream(
-            Files.newOutputStream(directory.resolve("failover.json")), false, StandardCharsets.UTF_8))
-        {
-            bySystem.forEach((system, kills) -> kills.forEach(kill -> json.println(line(system, kill))));
-        }
+        ResultFiles.write(directory.resolve("failover.json"),
+            json -> bySystem.forEach((system, kills) -> kills.forEach(kill -> json.println(line(system, kill)))));
         if (!bySystem.isEmpty())
         {
             Pictures.save(chart(), directory, "failover");

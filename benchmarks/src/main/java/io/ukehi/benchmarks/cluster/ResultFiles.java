@@ -2,7 +2,9 @@ package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.internal.cli.load.MachineFigures;
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.log.Durability;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -26,32 +29,25 @@ final class ResultFiles
     static void write(final ResultTable table, final Path directory) throws IOException
     {
         Files.createDirectories(directory);
-        try (PrintStream json = open(directory.resolve("results.json")))
-        {
-            table.results().forEach((scenario, systems) -> systems.forEach((system, runs) ->
-            {
-                for (final LoadResult run : runs)
-                {
-                    json.println(line(scenario, system, run, table.floorUs(scenario, system)));
-                }
-            }));
-        }
+        write(directory.resolve("results.json"), json -> table.results().forEach((scenario, systems) ->
+            systems.forEach((system, runs) ->
+            runs.forEach(run -> json.println(line(scenario, system, run, table.floorUs(scenario, system)))))));
         for (final Map.Entry<Scenario, Map<String, List<LoadResult>>> scenario : table.results().entrySet())
         {
             for (final Map.Entry<String, List<LoadResult>> system : scenario.getValue().entrySet())
             {
                 final Path file = directory.resolve(name(scenario.getKey()) + "-" + system.getKey() + ".hgrm");
-                try (PrintStream out = open(file))
-                {
-                    sum(system.getValue()).outputPercentileDistribution(out, 1000.0);
-                }
+                write(file, out -> sum(system.getValue()).outputPercentileDistribution(out, 1000.0));
             }
         }
     }
 
-    private static PrintStream open(final Path file) throws IOException
+    /** A PrintStream on the file itself would swallow the error of a full disk. */
+    static void write(final Path file, final Consumer<PrintStream> printer) throws IOException
     {
-        return new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8);
+        final ByteArrayOutputStream text = new ByteArrayOutputStream();
+        printer.accept(new PrintStream(text, true, StandardCharsets.UTF_8));
+        OutputFile.write(file, OutputFile.Access.USUAL, text::writeTo);
     }
 
     static Histogram sum(final List<LoadResult> runs)

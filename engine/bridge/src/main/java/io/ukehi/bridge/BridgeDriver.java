@@ -101,6 +101,8 @@ final class BridgeDriver implements AutoCloseable
                     .counterValuesBufferLength(io.aeron.driver.Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
                     .clientLivenessTimeoutNs(LIVENESS_TIMEOUT_NS).publicationUnblockTimeoutNs(2 * LIVENESS_TIMEOUT_NS)
                     .dirDeleteOnStart(true).dirDeleteOnShutdown(true));
+                // Snapshots pass through this memory. No other user needs it, because its name is random.
+                DriverDirectory.hide(directory.name());
             }
             context.aeronDirectoryName(null == driver ? directoryName : directory.name());
             final Aeron.Context client = new Aeron.Context().aeronDirectoryName(context.aeronDirectoryName());

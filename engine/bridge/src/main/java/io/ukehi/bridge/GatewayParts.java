@@ -12,6 +12,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.aeron.ClientDriver;
 import io.ukehi.internal.aeron.NamedDirectory;
+import io.ukehi.internal.shm.DriverDirectory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -129,6 +130,8 @@ final class GatewayParts implements AutoCloseable
                 }
                 driver = new ClientDriver(null, true);
                 context = driver.launch();
+                // All commands and replies pass through this memory. Its name is random, so no other user needs it.
+                DriverDirectory.hide(context.aeronDirectoryName());
             }
             aeron = Aeron.connect(context.errorHandler(errors));
         }

@@ -149,7 +149,7 @@ public final class ClientContext
     }
 
     public static final String AERON_DIR_PROP_NAME = "ukehi.client.aeron.dir";
-    static final Setting<String> AERON_DIR = ALL.text(AERON_DIR_PROP_NAME, null);
+    static final Setting<String> AERON_DIR = ALL.directory(AERON_DIR_PROP_NAME, null);
 
     /**
      * Sets the directory of the media driver. If it is not set, the client uses Aeron's default directory, or that of
@@ -213,7 +213,7 @@ public final class ClientContext
     }
 
     public static final String SECURITY_DIR_PROP_NAME = "ukehi.client.security.dir";
-    static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
+    static final Setting<String> SECURITY_DIR = ALL.directory(SECURITY_DIR_PROP_NAME, null);
 
     /**
      * Sets the directory with the client's certificate, and so turns security on. The client then starts its own media

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
 /** Builds the exceptions of calls that fail. Their messages say what each member has answered, and what to do. */
@@ -235,7 +236,16 @@ final class Explanations
     /** What is known of each member, one line each. */
     static String members(final ClientCore core)
     {
-        return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) + keys(core);
+        return core.members.describe(member -> state(core, member)) + remedy(core.members.all()) + keys(core) +
+            lackOfCertificate(core);
+    }
+
+    /** A member with security drops the datagrams of a client without it, and so seems not to be there. */
+    private static String lackOfCertificate(final ClientCore core)
+    {
+        final boolean hasCertificate = null != core.transport.port.keyProblems();
+        return hasCertificate || Stream.of(core.members.all()).anyMatch(Member::isConnected) ?
+            "" : "\nIf the members run and have security on, set " + ClientContext.SECURITY_DIR_PROP_NAME;
     }
 
     private static String state(final ClientCore core, final Member member)

@@ -21,6 +21,9 @@ final class OperatorCalls
     private final WaitingCalls calls;
     private final NanoClock clock;
 
+    /** What the last answer has said besides its code. */
+    String lastText = "";
+
     OperatorCalls(final ClientCore core, final ClientContext ctx, final WaitingCalls calls)
     {
         this.core = core;
@@ -188,6 +191,7 @@ final class OperatorCalls
             final long tryNs = Math.min(ctx.keepAliveTimeoutNs(), deadlineNs - clock.nanoTime());
             calls.await(() -> null != core.adminAnswer, tryNs, WHEN);
             answer = core.adminAnswer;
+            lastText = null == answer ? "" : answer.text();
             final AdminOutcome code = null == answer ? null : answer.outcome();
             if (AdminOutcome.NO_SUCH_MEMBER == code && AdminOperation.REMOVE_MEMBER == operation && asked > 0)
             {

@@ -750,6 +750,12 @@ public final class UkehiClient implements AutoCloseable
         return operator.takeSnapshot(memberId, nanos(timeout)).outcome();
     }
 
+    /** What a member has said with its last {@link AdminOutcome}, such as the role that is needed; may be empty. */
+    public String lastAdminText()
+    {
+        return operator.lastText;
+    }
+
     /**
      * Makes a node a voter, or changes a voter's address, and waits until that is committed. A new node runs with
      * {@code ukehi.joining}, and first catches up as a learner. You may repeat the request while the change is in

@@ -665,7 +665,7 @@ public final class NodeContext
     }
 
     public static final String DATA_DIR_PROP_NAME = "ukehi.data.dir";
-    static final Setting<String> DATA_DIR = ALL.text(DATA_DIR_PROP_NAME, null);
+    static final Setting<String> DATA_DIR = ALL.directory(DATA_DIR_PROP_NAME, null);
 
     /**
      * The data directory, which must be on a local disk; {@code ukehi-data/node-ID} if it is not set. The node creates
@@ -1108,7 +1108,7 @@ public final class NodeContext
     }
 
     public static final String AERON_DIR_PROP_NAME = "ukehi.aeron.dir";
-    static final Setting<String> AERON_DIR = ALL.text(AERON_DIR_PROP_NAME, null);
+    static final Setting<String> AERON_DIR = ALL.directory(AERON_DIR_PROP_NAME, null);
 
     /**
      * The directory of the media driver. It is required with {@link DriverMode#EXTERNAL}. In the other modes, if it is
@@ -1225,7 +1225,7 @@ public final class NodeContext
     }
 
     public static final String HTTP_TOKEN_PROP_NAME = "ukehi.http.token";
-    static final Setting<String> HTTP_TOKEN = ALL.text(HTTP_TOKEN_PROP_NAME, null);
+    static final Setting<String> HTTP_TOKEN = ALL.literal(HTTP_TOKEN_PROP_NAME, null);
 
     /**
      * Turns on administration over HTTP. The value is a token of 16 characters or more, or {@code @FILE} for a file
@@ -1242,7 +1242,7 @@ public final class NodeContext
     }
 
     public static final String SECURITY_DIR_PROP_NAME = "ukehi.security.dir";
-    static final Setting<String> SECURITY_DIR = ALL.text(SECURITY_DIR_PROP_NAME, null);
+    static final Setting<String> SECURITY_DIR = ALL.directory(SECURITY_DIR_PROP_NAME, null);
 
     /** The directory with the member's certificate. Setting it turns security on. */
     public NodeContext securityDirectoryName(final String value)

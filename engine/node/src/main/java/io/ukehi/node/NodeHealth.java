@@ -4,7 +4,8 @@ package io.ukehi.node;
  * The health of a node at one moment, as {@code /health/live} and {@code /health/ready} report it.
  *
  * @param isLive  false after the node was closed or has failed. Only a new node helps then.
- * @param isReady whether the member has a leader and room on its disk, and has caught up with the leader.
+ * @param isReady whether the member has a leader, room on its disk and, with security, a valid certificate, and has
+ *                caught up with the leader.
  * @param reason  why the member is not ready, for an operator; empty if it is ready.
  */
 public record NodeHealth(boolean isLive, boolean isReady, String reason)

@@ -16,6 +16,7 @@ import io.ukehi.internal.http.ServedMember;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
+import io.ukehi.internal.security.Validity;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.timing.LatencyHistogram;
 import io.ukehi.metrics.Metric;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,6 +207,11 @@ final class ServedNode implements ServedMember
         {
             return "the member's disk is full: make room for its data directory";
         }
+        final String refused = null == parts.aeron.security ? null : parts.aeron.security.credentials().ownFault();
+        if (null != refused)
+        {
+            return "no new client or member can connect, because " + refused;
+        }
         final NodeRole role = role();
         if (NodeRole.LEADER != role && NodeRole.FOLLOWER != role)
         {
@@ -267,6 +274,14 @@ final class ServedNode implements ServedMember
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
         status.put("isDiskFull", parts.storage.log.isFull());
         final DriverSecurity security = parts.aeron.security;
+        if (null != security)
+        {
+            final Validity validity = security.credentials().firstToEnd();
+            final String fault = security.credentials().ownFault();
+            status.put("certificate", null != fault ? fault : validity.describe(Instant.now()));
+            status.put("certificateEnd", validity.end().toString());
+            status.put("isCertificateRefused", null != fault);
+        }
         if (null != security && security.isPlainAllowed())
         {
             status.put("plainSender", security.plainSender());
@@ -311,7 +326,7 @@ final class ServedNode implements ServedMember
             facts.put("isHeard", isKnown ? report.isMemberHeard[i] : null);
             if (null != address)
             {
-                neighbours.add(new Neighbour(ids[i], address.host(), address.clientPort(), facts));
+                neighbours.add(new Neighbour(ids[i], address.hostInUrl(), address.clientPort(), facts));
             }
         }
         return neighbours;
@@ -406,6 +421,15 @@ final class ServedNode implements ServedMember
             metrics.gauge("ukehi_force_pause_seconds",
                 "Pause between fsyncs under load, by ukehi.force.pause or for a throttled disk",
                 log.fsyncPauseNs() / 1e9);
+        }
+        if (null != parts.aeron.security)
+        {
+            final Validity validity = parts.aeron.security.credentials().firstToEnd();
+            metrics.gauge("ukehi_certificate_expiry_timestamp_seconds",
+                "First end of the member's certificate, its issuers and their CA", validity.end().getEpochSecond());
+            metrics.gauge("ukehi_certificate_renewal_due",
+                "1 from 30 days before that end, or in the last quarter of a short validity period",
+                validity.isRenewalDue(Instant.now()) ? 1 : 0);
         }
         addSpace("disk", "the data directory",
             DirectorySpace.of(Path.of(context.dataDirectoryName())), metrics);

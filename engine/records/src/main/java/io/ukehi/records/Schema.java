@@ -1,5 +1,6 @@
 package io.ukehi.records;
 
+import io.ukehi.internal.os.TextFile;
 import io.ukehi.internal.records.Comparison;
 import io.ukehi.internal.records.Describer;
 import io.ukehi.internal.records.Description;
@@ -128,7 +129,7 @@ public final class Schema
                 throw new AssertionError(file + " did not exist and has now been written: " +
                     "put it under version control, and run the test again");
             }
-            final String stored = Files.readString(file).replace("\r\n", "\n");
+            final String stored = TextFile.read(file);
             final List<String> conflicts = conflictsWith(stored);
             if (!conflicts.isEmpty())
             {

@@ -1,33 +1,42 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.Await;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
+import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What an operator sees of a single member. */
 @Tag("cluster")
@@ -92,6 +101,76 @@ class FirstWeekTest
     void shouldNameTheRemedyForAnIndentedFile()
     {
         assertTrue(Tool.feed("{\n  \"key\": \"k\"\n}", 1, "import", "-e", endpoints).contains("jq -c ."));
+    }
+
+    @Test
+    void shouldSayWhatAnImportLeavesOut()
+    {
+        try (UkehiNode node = launch(new KvStateMachine()))
+        {
+            final String said = Tool.feed("""
+                {"key":"a","value":"1","version":7,"owner":null}
+                {"key":"b","value":"2","expiry":1800000000}
+                {"key":"c","value":"3","lock":true}""", 0, "import", "-e", endpoints);
+            assertTrue(said.contains("has ignored \"expiry\" (first in line 2). ") && node.isLeader(), said);
+            assertTrue(said.contains("has left out 1 lock,") && said.contains("stored 2 values"), said);
+        }
+    }
+
+    @Test
+    void shouldAnswerFromTheAddressAtWhichItWasAsked()
+    {
+        final int[] ports = FreePorts.pick(2);
+        final NodeContext context = new NodeContext().memberId(1).members("1=127.0.0.2:" + ports[0] + ":" + ports[1])
+            .listenHost("0.0.0.0").dataDirectory(directory).segmentLength(2 << 20).stateMachine(new KvStateMachine());
+        try (UkehiNode node = UkehiNode.launch(context))
+        {
+            Tool.run(0, "put", "k", "v", "-e", "1=127.0.0.2:" + ports[1]);
+            assertEquals("v\n", Tool.run(0, "get", "k", "-e", "1=127.0.0.1:" + ports[1]));
+            assertThrows(BindException.class, () -> new DatagramSocket(node.context().ownAddress().clientPort()));
+        }
+    }
+
+    @Test
+    void shouldStartDespiteTheSegmentsOfAnEarlierCopyAndSalvageWithTheSnapshot() throws IOException
+    {
+        final Path data = directory.resolve("data");
+        final Supplier<NodeContext> settings = () -> new NodeContext().memberId(1).dataDirectory(data)
+            .members("1=localhost:" + ports[0] + ":" + ports[1])
+            .segmentLength(2 << 20).snapshotEntries(20).snapshotTailEntries(1).snapshotLogPercent(0)
+            .stateMachine(new KvStateMachine());
+        final Path first = data.resolve("wal-00000000.seg");
+        final byte[] earlier;
+        try (UkehiNode node = UkehiNode.launch(settings.get());
+            UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints)))
+        {
+            earlier = Files.readAllBytes(first);
+            for (int i = 0; node.isLeader() && (i < 100 || Files.exists(data.resolve("wal-00000001.seg"))); i++)
+            {
+                new KvClient(client).put("large", "x".repeat(60_000));
+            }
+            new KvClient(client).put("last", "value");
+        }
+        Files.write(first, earlier);
+        final String advice = "left over from an earlier copy";
+        final String refusal = assertThrows(RuntimeException.class,
+            () -> UkehiNode.launch(settings.get().corruptionPolicy(CorruptionPolicy.REFUSE_START))).getMessage();
+        assertTrue(refusal.contains(advice), refusal);
+        final Path saved = directory.resolve("saved");
+        assertTrue(Tool.run(1, "wal", "salvage", data.toString(), saved.toString()).contains(advice));
+
+        try (UkehiNode node = UkehiNode.launch(settings.get().errorHandler(errors::add)))
+        {
+            assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
+            assertNull(node.failure());
+        }
+        assertTrue(errors.getFirst().getMessage().contains(advice) && Files.notExists(first), errors::toString);
+        Tool.run(0, "wal", "salvage", data.toString(), saved.toString());
+        try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(saved)))
+        {
+            assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
+            assertNull(node.failure());
+        }
     }
 
     @Test

@@ -34,6 +34,9 @@ final class KvChanges
     /** Null if the store runs without an engine. */
     private Services services;
 
+    /** For queries, which cannot ask the engine. After a start it is false until the next change or WATCH. */
+    boolean isKnownToBePublished;
+
     void start(final Services engine)
     {
         services = engine;
@@ -55,7 +58,8 @@ final class KvChanges
 
     private boolean isPublished()
     {
-        return null != services && services.lastPublished(TOPIC) > 0;
+        isKnownToBePublished = null != services && services.lastPublished(TOPIC) > 0;
+        return isKnownToBePublished;
     }
 
     /** A value was written; it follows its key. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -39,6 +40,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public final class KvClient
 {
+    private static final int WATCH_ATTEMPTS = 100;
+    private static final long WATCH_PAUSE_NS = 20_000_000;
+
     private static final UnsafeBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
     private final UkehiClient client;
@@ -423,7 +427,7 @@ public final class KvClient
         {
             throw new IllegalArgumentException(from + " is the position of a topic, not that of a watch");
         }
-        request(KvCodec.encodeWatch(command(), 0));
+        startPublishing();
         if (KvStatus.MALFORMED == reply.status())
         {
             throw new KvException(KvStatus.MALFORMED, "not all members of the cluster know watches: upgrade them");
@@ -431,6 +435,50 @@ public final class KvClient
         checkStatus(KvStatus.OK, KvStatus.OK);
         final Position first = 0 == from.index() ? new Position(from.history(), reply.version() + 1, 0) : from;
         return new KvWatch(client::subscribe, key, isPrefix, first, listener);
+    }
+
+    /** Leaves the store's answer in {@link #reply}. */
+    private void startPublishing()
+    {
+        try
+        {
+            request(KvCodec.encodeWatch(command(), 0));
+        }
+        catch (final UkehiClientException ex)
+        {
+            // The subclasses are for timeouts and for the cluster's refusals. A client with the role read gets none.
+            if (UkehiClientException.class != ex.getClass())
+            {
+                throw ex;
+            }
+            askWhetherPublished();
+            for (int i = 0; i < WATCH_ATTEMPTS && KvStatus.NOT_FOUND == reply.status(); i++)
+            {
+                LockSupport.parkNanos(WATCH_PAUSE_NS);
+                askWhetherPublished();
+            }
+            if (KvStatus.OK != reply.status())
+            {
+                throw new UkehiClientException("this client may only read, and the leader does not start a watch " +
+                    "for it: upgrade the members, call KvStateMachine.startWatchesWith in a program that embeds " +
+                    "the store, or watch once with the role write");
+            }
+        }
+    }
+
+    private void askWhetherPublished()
+    {
+        final ReadConsistency chosen = consistency;
+        // Only the leader can submit the command, and the watch must begin after all that was applied.
+        consistency = ReadConsistency.LINEARIZABLE;
+        try
+        {
+            query(KvCodec.encodeWatch(command(), 0));
+        }
+        finally
+        {
+            consistency = chosen;
+        }
     }
 
     /** As {@link #watch(byte[], boolean, Position, KvWatchListener)}, for one key. */

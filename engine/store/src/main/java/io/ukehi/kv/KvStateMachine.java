@@ -12,7 +12,10 @@ import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -64,6 +67,7 @@ public final class KvStateMachine implements StateMachine
     private final KvLockCommands lockCommands = new KvLockCommands(this, locks, command);
     private final KvReads reads = new KvReads(this, command);
     private final KvChanges changes = new KvChanges();
+    private volatile Consumer<byte[]> watchStarter;
     private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
     private final KvSnapshot snapshot = new KvSnapshot(this, walk);
     private final KvTransactions transactions = new KvTransactions(this, command);
@@ -233,6 +237,7 @@ public final class KvStateMachine implements StateMachine
             case KvCodec.OP_SCAN -> reads.onScan(index, reply);
             case KvCodec.OP_DIGEST -> answer(reply, KvStatus.OK, stateDigest());
             case KvCodec.OP_EXPIRY -> reads.onExpiry(reply);
+            case KvCodec.OP_WATCH -> onWatchQuery(index, reply);
             default -> answer(reply, KvStatus.MALFORMED, KvCodec.NO_VERSION);
         }
         return true;
@@ -354,6 +359,30 @@ public final class KvStateMachine implements StateMachine
     {
         final boolean isDone = header.rulesVersion() >= WATCH_RULES && changes.begin();
         answer(reply, isDone ? KvStatus.OK : KvStatus.MALFORMED, isDone ? header.index() : KvCodec.NO_VERSION);
+    }
+
+    /** A client that may not send the command asks whether the changes are published. */
+    private void onWatchQuery(final long index, final Reply reply)
+    {
+        final Consumer<byte[]> submit = watchStarter;
+        if (!changes.isKnownToBePublished && null != submit)
+        {
+            final ExpandableArrayBuffer watch = new ExpandableArrayBuffer();
+            final int length = KvCodec.encodeWatch(watch, 0);
+            submit.accept(Arrays.copyOf(watch.byteArray(), length));
+        }
+        answer(reply, changes.isKnownToBePublished ? KvStatus.OK : KvStatus.NOT_FOUND, index);
+    }
+
+    /**
+     * Lets clients with the role read open the store's first watch. That takes a command, which they may not send, so
+     * the member sends it for them. Any thread may call this.
+     *
+     * @param submit the {@code submit} of this store's node. It is called on the node's thread, and must not wait.
+     */
+    public void startWatchesWith(final Consumer<byte[]> submit)
+    {
+        watchStarter = submit;
     }
 
     private void onPut(final long index, final Reply reply)

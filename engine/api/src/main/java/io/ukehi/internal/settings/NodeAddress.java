@@ -189,7 +189,12 @@ public record NodeAddress(int id, String host, int peerPort, int clientPort)
     /** The address for clients: {@code host:port}. */
     public String clientEndpoint()
     {
-        final boolean isBareIpv6 = host.indexOf(':') >= 0 && '[' != host.charAt(0);
-        return (isBareIpv6 ? "[" + host + "]" : host) + ":" + clientPort;
+        return hostInUrl() + ":" + clientPort;
+    }
+
+    /** The host as it stands before a port: an IPv6 address has brackets. */
+    public String hostInUrl()
+    {
+        return host.indexOf(':') >= 0 && '[' != host.charAt(0) ? "[" + host + "]" : host;
     }
 }

@@ -122,7 +122,25 @@ public final class SettingList implements Iterable<Setting<?>>
 
     public Setting<String> text(final String property, final String fallback)
     {
-        return add(new Setting<>(property, fallback, "text", text -> text,
+        return text(property, fallback, "text", TypedText::unquoted);
+    }
+
+    /** A text in which every character counts, also quotes around it. */
+    public Setting<String> literal(final String property, final String fallback)
+    {
+        return text(property, fallback, "text", text -> text);
+    }
+
+    /** See {@link TypedText#directory}. */
+    public Setting<String> directory(final String property, final String fallback)
+    {
+        return text(property, fallback, "a path without variables or a comment", TypedText::directory);
+    }
+
+    private Setting<String> text(
+        final String property, final String fallback, final String values, final Function<String, String> reader)
+    {
+        return add(new Setting<>(property, fallback, values, reader,
             text -> "'" + Objects.toString(text, "") + "'", text -> true));
     }
 
@@ -142,7 +160,7 @@ public final class SettingList implements Iterable<Setting<?>>
     {
         final String names = values.stream().map(Object::toString).collect(Collectors.joining(", "));
         return add(new Setting<>(property, fallback, "one of " + names, text -> values.stream()
-            .filter(value -> value.toString().equalsIgnoreCase(text)).findFirst()
+            .filter(value -> value.toString().equalsIgnoreCase(TypedText.unquoted(text))).findFirst()
             .orElseThrow(IllegalArgumentException::new), String::valueOf, value -> null != value));
     }
 
@@ -185,7 +203,8 @@ public final class SettingList implements Iterable<Setting<?>>
         final String bounds = Long.MIN_VALUE == least ? "" : ", " + printer.apply(least) +
             (Long.MAX_VALUE == most ? " or more" : " to " + printer.apply(most));
         return add(new Setting<>(
-            property, fallback, kind + bounds, reader, printer, value -> value >= least && value <= most));
+            property, fallback, kind + bounds, reader.compose(TypedText::unquoted), printer,
+            value -> value >= least && value <= most));
     }
 
     /**

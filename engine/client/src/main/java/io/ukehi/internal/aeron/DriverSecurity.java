@@ -15,12 +15,9 @@ import io.ukehi.internal.security.Partner;
 import io.ukehi.internal.security.Rights;
 import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,6 +116,12 @@ public final class DriverSecurity implements AutoCloseable
         return clientPort;
     }
 
+    /** The files that are in force. Any thread. */
+    public Credentials credentials()
+    {
+        return keyring.credentials();
+    }
+
     boolean isClientPort(final InetSocketAddress address)
     {
         return null != clientPort && clientPort.address().getPort() == address.getPort();
@@ -190,28 +193,6 @@ public final class DriverSecurity implements AutoCloseable
         public void close()
         {
             answers.remove(stream);
-        }
-    }
-
-    /** Keeps other users of the machine from the plain bytes in a driver's files. */
-    static void hide(final String directoryName)
-    {
-        final Path directory = Path.of(directoryName);
-        try
-        {
-            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix"))
-            {
-                // Somebody may have entered the inner ones since the launch.
-                for (final Path part :
-                    List.of(directory, directory.resolve("images"), directory.resolve("publications")))
-                {
-                    Files.setPosixFilePermissions(part, PosixFilePermissions.fromString("rwx------"));
-                }
-            }
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException("cannot keep other users from " + directory, ex);
         }
     }
 

@@ -96,7 +96,7 @@ final class EmbeddedDriver implements AutoCloseable
     {
         try
         {
-            DriverSecurity.hide(directoryName());
+            DriverDirectory.hide(directoryName());
         }
         catch (final RuntimeException ex)
         {

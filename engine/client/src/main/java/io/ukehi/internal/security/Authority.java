@@ -1,17 +1,13 @@
 package io.ukehi.internal.security;
 
-import static io.ukehi.internal.security.Der.BIT_STRING;
-import static io.ukehi.internal.security.Der.INTEGER;
-import static io.ukehi.internal.security.Der.OCTET_STRING;
-import static io.ukehi.internal.security.Der.SEQUENCE;
-
+import io.ukehi.internal.os.OutputFile;
+import io.ukehi.internal.os.OutputFile.Access;
+import io.ukehi.internal.os.TextFile;
 import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyException;
 import java.security.KeyPair;
@@ -27,7 +23,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import javax.security.auth.x500.X500Principal;
+
+import static io.ukehi.internal.security.Der.BIT_STRING;
+import static io.ukehi.internal.security.Der.INTEGER;
+import static io.ukehi.internal.security.Der.OCTET_STRING;
+import static io.ukehi.internal.security.Der.SEQUENCE;
 
 /** A certificate authority in a directory. It writes X.509 (RFC 5280) with keys on the curve P-256. */
 public final class Authority
@@ -56,32 +58,48 @@ public final class Authority
     private final X500Principal subject;
     private final PrivateKey key;
     private final byte[] keyId;
+    private final Validity validity;
+    private final boolean isNew;
 
     /** Opens the authority in a directory, and makes it if there is none. */
     public Authority(final Path directory) throws IOException, GeneralSecurityException
     {
         final Path certificateFile = directory.resolve(Credentials.CA_FILE);
         final Path keyFile = directory.resolve(KEY_FILE);
-        if (Files.notExists(certificateFile) && Files.notExists(keyFile))
+        isNew = Files.notExists(certificateFile) && Files.notExists(keyFile);
+        if (isNew)
         {
             // The old and the new authority are trusted together for a while, so their names differ.
             final X500Principal name = new X500Principal("CN=Ukehi CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
             final KeyPair keys = newKeys();
             final Instant now = Instant.now();
             Files.createDirectories(directory);
-            write(keyFile, Der.pem("PRIVATE KEY", keys.getPrivate().getEncoded()), true);
+            write(keyFile, Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()), Access.PRIVATE);
             write(certificateFile, certify(name, keys.getPrivate(), name, keys, now.minus(CLOCK_SLACK),
                 now.plus(LIFETIME), extension(BASIC_CONSTRAINTS, Der.hex("30060101ff020100")),
                 extension(KEY_USAGE, Der.hex("03020204")),
-                extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic())))), false);
+                extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic())))), Access.PUBLIC);
         }
-        certificate = Files.readString(certificateFile);
-        final X509Certificate own = Credentials.certificates(certificate, Credentials.CA_FILE).getFirst();
+        else if (Files.notExists(keyFile))
+        {
+            throw new IOException(directory + " has a " + Credentials.CA_FILE + ", but no " + KEY_FILE + ": put the " +
+                "CA's key back to renew certificates, or name the directory of the CA");
+        }
+        final List<X509Certificate> trusted = Pem.certificates(TextFile.read(certificateFile), Credentials.CA_FILE);
+        // The file may also have the CA's key, which no holder must get.
+        final StringBuilder text = new StringBuilder();
+        for (final X509Certificate authority : trusted)
+        {
+            text.append(Pem.of("CERTIFICATE", authority.getEncoded()));
+        }
+        certificate = text.toString();
+        final X509Certificate own = trusted.getFirst();
+        validity = Validity.of(own);
         subject = own.getSubjectX500Principal();
         // The id is an octet string within another one.
         final byte[] wrapped = own.getExtensionValue("2.5.29.14");
         keyId = null == wrapped ? idOf(own.getPublicKey()) : Arrays.copyOfRange(wrapped, 4, wrapped.length);
-        key = Der.privateKey(Files.readString(keyFile), own.getPublicKey());
+        key = Der.privateKey(TextFile.read(keyFile), own.getPublicKey());
         if (!"EC".equals(key.getAlgorithm()) || !Credentials.arePair(key, own))
         {
             throw new KeyException(keyFile + " is not the EC key of the first certificate in " + certificateFile);
@@ -92,6 +110,17 @@ public final class Authority
     public String certificate()
     {
         return certificate;
+    }
+
+    /** Whether the constructor has made this authority, so that nobody trusts it yet. */
+    public boolean isNew()
+    {
+        return isNew;
+    }
+
+    public Validity validity()
+    {
+        return validity;
     }
 
     /** Writes a new key, its certificate and that of this authority into a directory. The name has no punctuation. */
@@ -112,12 +141,13 @@ public final class Authority
             extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, idOf(keys.getPublic()))),
             extension(AUTHORITY_KEY_ID, Der.of(SEQUENCE, Der.of(KEY_ID_TAG, keyId))));
         Files.createDirectories(directory);
-        write(directory.resolve(Credentials.KEY_FILE), Der.pem("PRIVATE KEY", keys.getPrivate().getEncoded()), true);
-        write(directory.resolve(Credentials.CERTIFICATE_FILE), issued, false);
-        write(directory.resolve(Credentials.CA_FILE), certificate, false);
+        write(directory.resolve(Credentials.KEY_FILE), Pem.of("PRIVATE KEY", keys.getPrivate().getEncoded()),
+            Access.PRIVATE);
+        write(directory.resolve(Credentials.CERTIFICATE_FILE), issued, Access.PUBLIC);
+        write(directory.resolve(Credentials.CA_FILE), certificate, Access.PUBLIC);
     }
 
-    private static KeyPair newKeys() throws GeneralSecurityException
+    static KeyPair newKeys() throws GeneralSecurityException
     {
         final KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
@@ -135,7 +165,7 @@ public final class Authority
         return Der.of(SEQUENCE, Der.hex(head), Der.of(OCTET_STRING, value));
     }
 
-    private static String certify(
+    static String certify(
         final X500Principal issuer,
         final PrivateKey issuerKey,
         final X500Principal holder,
@@ -157,18 +187,13 @@ public final class Authority
         final Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(issuerKey);
         signature.update(content);
-        return Der.pem("CERTIFICATE",
+        return Pem.of("CERTIFICATE",
             Der.of(SEQUENCE, content, ECDSA_WITH_SHA256, Der.of(BIT_STRING, new byte[1], signature.sign())));
     }
 
-    /** A running process never sees half a file. Only its owner can read a temporary file. */
-    private static void write(final Path file, final String text, final boolean isSecret) throws IOException
+    /** A running process never sees half a file. */
+    private static void write(final Path file, final String text, final Access access) throws IOException
     {
-        final Path next = Files.writeString(Files.createTempFile(file.toAbsolutePath().getParent(), ".new", ""), text);
-        if (!isSecret && next.getFileSystem().supportedFileAttributeViews().contains("posix"))
-        {
-            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        OutputFile.write(file, access, text);
     }
 }

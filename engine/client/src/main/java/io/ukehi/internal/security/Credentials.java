@@ -1,10 +1,9 @@
 package io.ukehi.internal.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.ukehi.internal.os.TextFile;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -21,11 +20,13 @@ import java.security.cert.CertPathBuilder;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,12 +35,18 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The files of a security directory at one moment: who this process is, and whom it admits. Immutable. */
 public final class Credentials
@@ -53,11 +60,11 @@ public final class Credentials
     static final String ROLES_FILE = "roles";
     static final String ROLE_PREFIX = "ukehi-";
 
-    private static final Duration NOTICE = Duration.ofDays(30);
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
     private static final int DNS_NAME = 2;
     private static final int URI_NAME = 6;
+    private static final int PSS_SALT_LENGTH = 32;
     /** One attribute after the other (RFC 2253), so that an escaped comma begins none. */
     private static final Pattern ATTRIBUTE = Pattern.compile("\\G([^=]+)=((?:\\\\.|[^,+\\\\])*+)[,+]?");
 
@@ -81,7 +88,7 @@ public final class Credentials
         {
             try
             {
-                return new String(Files.readAllBytes(directory.resolve(name)), UTF_8).replace("\uFEFF", "");
+                return TextFile.read(directory.resolve(name)).replace(String.valueOf(TextFile.BYTE_ORDER_MARK), "");
             }
             catch (final NoSuchFileException | AccessDeniedException ex)
             {
@@ -90,32 +97,36 @@ public final class Credentials
             }
         }
 
-        /** Without the key. */
+        /** Without the key, which may also be in the file of the certificate. */
         @Override
         public String toString()
         {
-            return certificate;
+            return "the files of a security directory";
         }
     }
 
     final Texts texts;
-    final SSLContext context = SSLContext.getInstance("TLSv1.3");
+    final SSLContext context;
     final SSLSocketFactory sockets;
     private final List<X509Certificate> chain;
+    private final PrivateKey key;
+    private final List<X509Certificate> authorityList;
     private final KeyStore authorities = KeyStore.getInstance("PKCS12");
     private final List<Rule> rules = new ArrayList<>();
 
     Credentials(final Texts texts) throws IOException, GeneralSecurityException
     {
         this.texts = texts;
-        chain = certificates(texts.certificate, CERTIFICATE_FILE);
-        final PrivateKey key = Der.privateKey(texts.key, chain.getFirst().getPublicKey());
+        chain = Pem.certificates(texts.certificate, CERTIFICATE_FILE);
+        key = Der.privateKey(texts.key, chain.getFirst().getPublicKey());
         if (!arePair(key, chain.getFirst()))
         {
-            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE);
+            throw new KeyException(KEY_FILE + " is not the key of the first certificate in " + CERTIFICATE_FILE +
+                ": copy both files again, and put this process's certificate before those of its CAs");
         }
+        authorityList = Pem.certificates(texts.authorities, CA_FILE);
         authorities.load(null, null);
-        for (final X509Certificate authority : certificates(texts.authorities, CA_FILE))
+        for (final X509Certificate authority : authorityList)
         {
             authorities.setCertificateEntry("ca" + authorities.size(), authority);
         }
@@ -124,18 +135,34 @@ public final class Credentials
             addRule(line.replaceFirst("(^|\\s+)#.*", ""));
         }
 
-        // This store never leaves the memory. A PKCS12 one would spend 100 ms on protecting the key.
-        final KeyStore own = KeyStore.getInstance("JKS");
-        own.load(null, null);
-        own.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
-        final KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-        keys.init(own, new char[0]);
-        final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(authorities);
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context = newContext(other -> verify(other, Instant.now()));
         // No ticket may live so long (RFC 8446, 4.6.1), so the JDK issues none, and each key exchange proves the keys.
         context.getServerSessionContext().setSessionTimeout((int)Duration.ofDays(8).toSeconds());
         sockets = context.getSocketFactory();
+    }
+
+    private SSLContext newContext(final ExplainedTrust.Check check) throws GeneralSecurityException
+    {
+        final TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(authorities);
+        final SSLContext made = SSLContext.getInstance("TLSv1.3");
+        made.init(new KeyManager[]{new OwnKey(key, chain)},
+            new TrustManager[]{new ExplainedTrust((X509ExtendedTrustManager)trust.getTrustManagers()[0], check)},
+            null);
+        return made;
+    }
+
+    /** Makes connections of TLS whose handshake fails unless the other side has the role member. */
+    public SSLSocketFactory socketsToMembers()
+    {
+        try
+        {
+            return newContext(this::admitMember).getSocketFactory();
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("the constructor has made a context from the same files", ex);
+        }
     }
 
     /**
@@ -178,6 +205,11 @@ public final class Credentials
         {
             return;
         }
+        if (!TextFile.isReadable(line))
+        {
+            // The name would match no certificate, and a line that refuses somebody would let them in.
+            throw new CertificateException("the line '" + line + "' of " + ROLES_FILE + " " + TextFile.NOT_UTF_8);
+        }
         final String[] parts = line.split("\\s+(?=\\S+$)");
         final Role role = roleNamed(parts[parts.length - 1]);
         if (2 != parts.length || null == role && !"none".equalsIgnoreCase(parts[1]))
@@ -186,7 +218,8 @@ public final class Credentials
                 " must be a name and one of none, read, write, admin, member");
         }
         rules.add(new Rule(Pattern.compile(
-            Arrays.stream(parts[0].split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")),
+            Arrays.stream(TypedText.unquoted(parts[0]).split("\\*", -1)).map(Pattern::quote)
+                .collect(Collectors.joining(".*")),
             Pattern.DOTALL), role));
     }
 
@@ -208,14 +241,18 @@ public final class Credentials
         return identify(otherChain.getFirst());
     }
 
+    void admitMember(final List<X509Certificate> otherChain) throws GeneralSecurityException
+    {
+        if (Role.MEMBER != admit(otherChain, Instant.now()).role())
+        {
+            throw new GeneralSecurityException("its certificate does not have the role member");
+        }
+    }
+
     private void verify(final List<X509Certificate> certificates, final Instant time) throws GeneralSecurityException
     {
         final X509Certificate first = certificates.getFirst();
-        if (time.isBefore(first.getNotBefore().toInstant()) || time.isAfter(first.getNotAfter().toInstant()))
-        {
-            throw refusal(first, "is valid only from " + first.getNotBefore().toInstant() + " to " +
-                first.getNotAfter().toInstant() + ": renew it, or check the clock");
-        }
+        checkTime(first, time);
         final X509CertSelector target = new X509CertSelector();
         target.setCertificate(first);
         final PKIXBuilderParameters parameters = new PKIXBuilderParameters(authorities, target);
@@ -226,11 +263,75 @@ public final class Credentials
         {
             CertPathBuilder.getInstance("PKIX").build(parameters);
         }
-        catch (final CertPathBuilderException ignore)
+        catch (final CertPathBuilderException ignore) // Its message only says that there is no path.
         {
-            // Its message only says that there is no path.
-            throw refusal(first, "is from " + first.getIssuerX500Principal() + ", to which no CA in " + CA_FILE +
-                " leads");
+            final List<X509Certificate> path = pathOf(certificates);
+            if (authorityList.contains(path.getLast()))
+            {
+                for (final X509Certificate certificate : path.subList(0, path.size() - 1))
+                {
+                    checkTime(certificate, time);
+                }
+                throw refusal(first, "has an issuer that may not issue it, or a key or signature that the JDK calls " +
+                    "too weak: \"openssl verify -auth_level 2\" says which");
+            }
+            throw refusal(first, "is from " + path.getLast().getIssuerX500Principal() + ", to which no CA in " +
+                CA_FILE + " leads: add that CA, or take a certificate from another");
+        }
+    }
+
+    private static void checkTime(final X509Certificate certificate, final Instant time) throws CertificateException
+    {
+        final Validity validity = Validity.of(certificate);
+        if (!validity.includes(time))
+        {
+            throw refusal(certificate,
+                "is valid only from " + validity.begin() + " to " + validity.end() + ": renew it, or check the clock");
+        }
+    }
+
+    /**
+     * The first certificate and its issuers, up to a CA of this process if there is one. It follows only signatures, so
+     * that it also finds the certificate that has expired. Of several with the same key it takes the last to end.
+     */
+    private List<X509Certificate> pathOf(final List<X509Certificate> certificates)
+    {
+        final List<X509Certificate> path = new ArrayList<>(List.of(certificates.getFirst()));
+        while (!authorityList.contains(path.getLast()))
+        {
+            final Optional<X509Certificate> issuer = issuerAmong(authorityList, path)
+                .or(() -> issuerAmong(certificates, path));
+            if (issuer.isEmpty())
+            {
+                break;
+            }
+            path.add(issuer.get());
+        }
+        return path;
+    }
+
+    private static Optional<X509Certificate> issuerAmong(
+        final List<X509Certificate> candidates, final List<X509Certificate> path)
+    {
+        return candidates.stream()
+            .filter(candidate -> !path.contains(candidate) && hasIssued(candidate, path.getLast()))
+            .max(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    private static boolean hasIssued(final X509Certificate issuer, final X509Certificate certificate)
+    {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+        {
+            return false;
+        }
+        try
+        {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        }
+        catch (final GeneralSecurityException ignore) // Another CA has the same name.
+        {
+            return false;
         }
     }
 
@@ -279,28 +380,9 @@ public final class Credentials
             .map(match -> match.group(2).replace("\\00", "\0").replaceAll("\\\\(.)", "$1")).toList();
     }
 
-    private static CertificateException refusal(final X509Certificate certificate, final String reason)
+    static CertificateException refusal(final X509Certificate certificate, final String reason)
     {
         return new CertificateException("the certificate '" + certificate.getSubjectX500Principal() + "' " + reason);
-    }
-
-    static List<X509Certificate> certificates(final String pem, final String file) throws CertificateException
-    {
-        try
-        {
-            final List<X509Certificate> found = CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8))).stream()
-                .map(X509Certificate.class::cast).toList();
-            if (found.isEmpty())
-            {
-                throw new CertificateException("it is empty");
-            }
-            return found;
-        }
-        catch (final CertificateException ex)
-        {
-            throw new CertificateException(file + " must have certificates in PEM: " + ex.getMessage(), ex);
-        }
     }
 
     static boolean arePair(final PrivateKey key, final X509Certificate certificate) throws GeneralSecurityException
@@ -311,6 +393,12 @@ public final class Credentials
             case "RSA" -> "SHA256withRSA";
             default -> key.getAlgorithm();
         });
+        if ("RSASSA-PSS".equals(key.getAlgorithm()))
+        {
+            // Such a key may be restricted to parameters of its own.
+            signature.setParameter(Objects.requireNonNullElse(((RSAKey)key).getParams(),
+                new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, PSS_SALT_LENGTH, 1)));
+        }
         signature.initSign(key);
         final byte[] signed = signature.sign();
         signature.initVerify(certificate.getPublicKey());
@@ -325,22 +413,14 @@ public final class Credentials
         }
     }
 
-    private X509Certificate firstToEnd()
+    /** Of this process's certificate, its issuers and their CA: the one that ends first. */
+    public Validity firstToEnd()
     {
-        return Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
-    }
-
-    /** Whether it is time to renew: 30 days before the end, or in the last quarter of a short validity period. */
-    public boolean isEndingSoon()
-    {
-        final Instant end = firstToEnd().getNotAfter().toInstant();
-        final Duration left = Duration.between(Instant.now(), end);
-        return left.compareTo(NOTICE) < 0 &&
-            left.multipliedBy(4).compareTo(Duration.between(firstToEnd().getNotBefore().toInstant(), end)) < 0;
+        return Validity.of(Collections.min(pathOf(chain), Comparator.comparing(X509Certificate::getNotAfter)));
     }
 
     /** Why others with the same authorities refuse this process now, as after its certificate's end; null if not. */
-    String ownFault()
+    public String ownFault()
     {
         try
         {
@@ -351,12 +431,5 @@ public final class Credentials
         {
             return ex.getMessage();
         }
-    }
-
-    @Override
-    public String toString()
-    {
-        return "the certificate '" + firstToEnd().getSubjectX500Principal() + "' is valid until " +
-            firstToEnd().getNotAfter().toInstant();
     }
 }

@@ -70,19 +70,14 @@ final class Der
             .getBytes(US_ASCII));
     }
 
-    static String pem(final String label, final byte[] value)
-    {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder(64, new byte[]{'\n'}).encodeToString(value) +
-            "\n-----END " + label + "-----\n";
-    }
-
     /** Reads a key as PKCS #8, or in the older forms for RSA and EC that OpenSSL and cert-manager write. */
     static PrivateKey privateKey(final String pem, final PublicKey publicKey) throws GeneralSecurityException
     {
         final Matcher block = KEY.matcher(pem);
         if (!block.find())
         {
-            throw new KeyException("the file of the key has no PRIVATE KEY in PEM without a password");
+            throw new KeyException("the file of the key has no PRIVATE KEY in PEM without a password: convert it " +
+                "with \"openssl pkey\", which also removes a password");
         }
         try
         {
@@ -93,7 +88,8 @@ final class Der
         }
         catch (final IllegalArgumentException | InvalidKeySpecException ex)
         {
-            throw new KeyException("the key is damaged, or of another kind than its certificate", ex);
+            throw new KeyException(
+                "the key is damaged, or of another kind than its certificate: copy both files again", ex);
         }
     }
 

@@ -2,19 +2,13 @@ package io.ukehi.internal.security;
 
 import io.ukehi.internal.tcp.TcpPort;
 import io.ukehi.statemachine.ClientIdentity.Role;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLParameters;
@@ -43,7 +37,7 @@ final class KeyExchange
     private static final int DONE = 1;
 
     /** The member knows this process's certificate, and does not admit it. */
-    private static final class Refusal extends GeneralSecurityException
+    static final class Refusal extends GeneralSecurityException
     {
         private static final long serialVersionUID = 1L;
 
@@ -62,24 +56,16 @@ final class KeyExchange
     private long otherProcess;
     private DatagramKey.Sealing sealingKey;
 
-    private KeyExchange(final Keyring keyring, final Socket tls) throws IOException
+    /** @param socket whose handshake is done. */
+    private KeyExchange(final Keyring keyring, final SSLSocket socket) throws IOException
     {
         this.keyring = keyring;
-        socket = (SSLSocket)tls;
-        final SSLParameters parameters = socket.getSSLParameters();
-        parameters.setProtocols(new String[]{"TLSv1.3"});
-        parameters.setApplicationProtocols(new String[]{PROTOCOL});
-        parameters.setNeedClientAuth(true);
-        socket.setSSLParameters(parameters);
-        socket.setTcpNoDelay(true);
-        socket.startHandshake();
+        this.socket = socket;
         if (!PROTOCOL.equals(socket.getApplicationProtocol()))
         {
             throw new ProtocolException("it does not speak " + PROTOCOL);
         }
-        chain = Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
-        // No session is resumed, so none is kept.
-        socket.getSession().invalidate();
+        chain = chainOf(socket);
         in = new DataInputStream(socket.getInputStream());
         keyId = keyring.chooseKeyId();
         keyring.random.nextBytes(secret);
@@ -88,24 +74,40 @@ final class KeyExchange
     /** Asks a member on a connection, which the caller closes. */
     static Partner ask(final Keyring keyring, final Socket connection) throws IOException, GeneralSecurityException
     {
-        return new KeyExchange(keyring, keyring.credentials.sockets.createSocket(
-            connection, connection.getInetAddress().getHostAddress(), connection.getPort(), true)).ask();
+        return new KeyExchange(keyring, shakeHands(keyring.credentials.sockets.createSocket(
+            connection, connection.getInetAddress().getHostAddress(), connection.getPort(), true), PROTOCOL)).ask();
     }
 
-    /** Answers on a connection whose first bytes were read, and which the caller closes. */
-    static void answer(final Keyring keyring, final Socket connection, final byte[] firstBytes)
-        throws IOException, GeneralSecurityException
+    /** Answers on a connection that {@link #shakeHands} has returned, and which the caller closes. */
+    static void answer(final Keyring keyring, final SSLSocket socket) throws IOException, GeneralSecurityException
     {
-        new KeyExchange(keyring, keyring.credentials.sockets.createSocket(
-            connection, new ByteArrayInputStream(firstBytes), true)).answer();
+        new KeyExchange(keyring, socket).answer();
+    }
+
+    /** Runs the handshake of TLS 1.3 with certificates on both sides, and offers these ALPN names. */
+    static SSLSocket shakeHands(final Socket tls, final String... protocols) throws IOException
+    {
+        final SSLSocket socket = (SSLSocket)tls;
+        final SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[]{"TLSv1.3"});
+        parameters.setApplicationProtocols(protocols);
+        parameters.setNeedClientAuth(true);
+        socket.setSSLParameters(parameters);
+        socket.setTcpNoDelay(true);
+        socket.startHandshake();
+        // No session is resumed, so none is kept.
+        socket.getSession().invalidate();
+        return socket;
+    }
+
+    static List<X509Certificate> chainOf(final SSLSocket socket) throws IOException
+    {
+        return Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
     }
 
     private Partner ask() throws IOException, GeneralSecurityException
     {
-        if (Role.MEMBER != keyring.credentials.admit(chain, Instant.now()).role())
-        {
-            throw new GeneralSecurityException("its certificate does not have the role member");
-        }
+        keyring.credentials.admitMember(chain);
         sendOffer();
         final int role = in.readUnsignedByte();
         if (REFUSED == role || role > Role.values().length)
@@ -167,43 +169,5 @@ final class KeyExchange
         }
         sealingKey = new DatagramKey.Sealing(otherKeyId, otherSecret);
         sealingKey.chain = chain;
-    }
-
-    /** Whether the connection has only ended or timed out, as when a process stops. Neither side has refused. */
-    static boolean isBreak(final Exception failure)
-    {
-        final Throwable cause = rootOf(failure);
-        return cause instanceof EOFException || cause instanceof SocketException ||
-            cause instanceof SocketTimeoutException || cause instanceof ClosedChannelException ||
-            isBrokenPipe(cause);
-    }
-
-    /** A channel reports a failed write as a plain IOException, which only its origin tells from a bad certificate. */
-    private static boolean isBrokenPipe(final Throwable cause)
-    {
-        final StackTraceElement[] frames = cause.getStackTrace();
-        return IOException.class == cause.getClass() && frames.length > 0 && frames[0].isNativeMethod();
-    }
-
-    /** Whether the member has said that it does not take this process's certificate. */
-    static boolean isRefusal(final Exception failure)
-    {
-        // The JDK tells which alert it has received only in its text.
-        return failure instanceof Refusal ||
-            String.valueOf(failure.getMessage()).matches(".*Received fatal alert: .*(certificate|unknown_ca).*");
-    }
-
-    private static Throwable rootOf(final Throwable failure)
-    {
-        return null == failure.getCause() ? failure : rootOf(failure.getCause());
-    }
-
-    /** What has gone wrong, for people. */
-    static String reasonOf(final Exception failure)
-    {
-        final Throwable cause = rootOf(failure);
-        final String text = null == failure.getMessage() ? "it has closed the connection" : failure.getMessage();
-        return null == cause.getMessage() || text.contains(cause.getMessage()) ?
-            text : text + " (" + cause.getMessage() + ")";
     }
 }

@@ -162,13 +162,14 @@ public final class KeyLink
         // The alert of TLS does not say what is wrong with a certificate, and a reset may overtake it.
         final String ownFault = isConnected ? keyring.credentials.ownFault() : null;
         final String problem = "no keys from " + nameOf(address) + " (TCP): " + (null != ownFault ? ownFault :
-            KeyExchange.reasonOf(failure) +
-            (isConnected ? ". Its log may say more" : ". It may be down, or without security"));
+            TlsFailures.reasonOf(failure) + (!isConnected ? ". It may be down, or without security" :
+            TlsFailures.isBreak(failure) ? ". It may be without security, or its " + Credentials.CA_FILE + " may " +
+            "lack the CA of this process's certificate. Its log may say more" : ". Its log may say more"));
         problems.put(address, problem);
         // A member that still answers with the earlier keys also goes by the earlier role.
         if (askedNs - heardNs > SILENCE_NS || null == partner())
         {
-            if (null != ownFault || KeyExchange.isRefusal(failure))
+            if (null != ownFault || TlsFailures.isRefusal(failure))
             {
                 keyring.rights.onRefused(this, problem);
             }
@@ -183,7 +184,7 @@ public final class KeyLink
             }
         }
         final boolean isLasting =
-            isConnected && !KeyExchange.isBreak(failure) || askedNs - failingSinceNs > WARNING_DELAY_NS;
+            isConnected && !TlsFailures.isBreak(failure) || askedNs - failingSinceNs > WARNING_DELAY_NS;
         // A client can do without a silent member, and so can a cluster that switches security on or off. But keys that
         // are in use will expire.
         final boolean isInUse = null != partner() && askedNs - heardNs <= SILENCE_NS;

@@ -105,9 +105,10 @@ public final class Keyring implements AutoCloseable
         every(MINUTES.toSeconds(1), recentWarnings::clear);
         every(HOURS.toSeconds(1), () ->
         {
-            if (credentials.isEndingSoon())
+            final Validity validity = credentials.firstToEnd();
+            if (validity.isRenewalDue(Instant.now()))
             {
-                warn("in " + directory + ", " + credentials + ": renew it");
+                warn("in " + directory + ", " + validity.describe(Instant.now()));
             }
         });
     }
@@ -116,6 +117,12 @@ public final class Keyring implements AutoCloseable
     public boolean isMember()
     {
         return partnerLimit > 0;
+    }
+
+    /** The files that are in force. */
+    public Credentials credentials()
+    {
+        return credentials;
     }
 
     /** Runs a task now and at an interval, until the end. */

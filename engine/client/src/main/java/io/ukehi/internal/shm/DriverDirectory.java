@@ -3,10 +3,13 @@ package io.ukehi.internal.shm;
 import io.ukehi.internal.os.LockedFile;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.IoUtil;
@@ -99,6 +102,28 @@ public final class DriverDirectory implements AutoCloseable
         catch (final IOException ignore)
         {
             return Long.MAX_VALUE;
+        }
+    }
+
+    /** Keeps other users of the machine from the plain bytes in a driver's files. */
+    public static void hide(final String directoryName)
+    {
+        final Path directory = Path.of(directoryName);
+        try
+        {
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix"))
+            {
+                // Somebody may have entered the inner ones since the launch.
+                for (final Path part :
+                    List.of(directory, directory.resolve("images"), directory.resolve("publications")))
+                {
+                    Files.setPosixFilePermissions(part, PosixFilePermissions.fromString("rwx------"));
+                }
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException("cannot keep other users from " + directory, ex);
         }
     }
 

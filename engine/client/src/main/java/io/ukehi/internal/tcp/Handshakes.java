@@ -1,8 +1,5 @@
 package io.ukehi.internal.tcp;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -11,11 +8,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BiConsumer;
+import org.agrona.CloseHelper;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * Runs the TLS handshakes of a port, each on its own thread. If all places are taken, a connection waits until a
@@ -39,6 +41,8 @@ final class Handshakes implements AutoCloseable
     private final long stallNs;
     /** The oldest comes first. */
     private final List<Handshake> running = new ArrayList<>();
+    /** Connections that outlast their handshake, and still have its thread. Any thread. */
+    private final Set<Socket> kept = ConcurrentHashMap.newKeySet();
     private long nextStartNs = System.nanoTime();
 
     Handshakes(
@@ -66,9 +70,16 @@ final class Handshakes implements AutoCloseable
         return running.isEmpty();
     }
 
+    /** As {@link TcpPort#keep}. Three quarters of the threads remain for handshakes. */
+    synchronized boolean keep(final Socket connection)
+    {
+        return kept.size() < limit / 4 && kept.add(connection);
+    }
+
     /** Begins the handshakes that get a place. The newest comes first, or it would wait for a whole pile to stall. */
     void doWork(final SequencedSet<Arrival> waiting, final long nowNs)
     {
+        running.removeIf(handshake -> kept.contains(handshake.arrival.channel.socket()));
         running.stream().map(Handshake::arrival).filter(arrival -> nowNs - arrival.acceptedNs > timeoutNs)
             .forEach(Arrival::close);
         running.removeIf(handshake -> !handshake.arrival.channel.isOpen());
@@ -102,7 +113,7 @@ final class Handshakes implements AutoCloseable
         {
             return endIfStalled(own.getFirst(), nowNs);
         }
-        return running.size() < limit || endIfStalled(running.getFirst(), nowNs);
+        return running.size() + kept.size() < limit || endIfStalled(running.getFirst(), nowNs);
     }
 
     private boolean endIfStalled(final Handshake handshake, final long nowNs)
@@ -150,6 +161,7 @@ final class Handshakes implements AutoCloseable
         finally
         {
             arrival.close();
+            kept.remove(arrival.channel.socket());
         }
     }
 
@@ -157,6 +169,7 @@ final class Handshakes implements AutoCloseable
     public void close()
     {
         running.forEach(handshake -> handshake.arrival.close());
+        CloseHelper.quietCloseAll(kept);
         threads.shutdown();
     }
 }

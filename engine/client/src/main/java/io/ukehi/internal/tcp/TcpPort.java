@@ -124,6 +124,24 @@ public final class TcpPort implements AutoCloseable
         http = new Http(localAddress, httpServer);
     }
 
+    /** The HTTP server for a connection of this port; null if it came to an address without one. Any thread. */
+    public InetSocketAddress httpServerFor(final Socket connection)
+    {
+        final Http to = http;
+        return null != to && (to.address.isAnyLocalAddress() || to.address.equals(connection.getLocalAddress())) ?
+            to.server : null;
+    }
+
+    /**
+     * The thread of a handshake calls this to keep its connection without a time limit, until it returns.
+     *
+     * @return false if too many connections are kept already.
+     */
+    public boolean keep(final Socket connection)
+    {
+        return handshakes.keep(connection);
+    }
+
     /** Handshakes that have a thread now. Any thread. */
     public int handshakeCount()
     {
@@ -247,11 +265,10 @@ public final class TcpPort implements AutoCloseable
 
     private void passOn(final Arrival arrival, final SelectionKey key) throws IOException
     {
-        final Http to = http;
-        if (null != to &&
-            (to.address.isAnyLocalAddress() || to.address.equals(arrival.channel.socket().getLocalAddress())))
+        final InetSocketAddress httpServer = httpServerFor(arrival.channel.socket());
+        if (null != httpServer)
         {
-            relays.add(new Relay(key, arrival.bytes(), to.server), System.nanoTime());
+            relays.add(new Relay(key, arrival.bytes(), httpServer), System.nanoTime());
         }
         else
         {

@@ -149,8 +149,8 @@ class KeyExchangeTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "CN=a,OU=ukehi-write                | -2 | -1 | true  | NotAfter",
-        "CN=a,OU=ukehi-write                |  1 |  2 | true  | NotBefore",
+        "CN=a,OU=ukehi-write                | -2 | -1 | true  | is valid only from",
+        "CN=a,OU=ukehi-write                |  1 |  2 | true  | is valid only from",
         "CN=a,OU=ukehi-write                | -1 | 99 | false | client authentication",
         "CN=a                               | -1 | 99 | true  | has no role",
         "CN=a\\,OU=ukehi-member             | -1 | 99 | true  | has no role",
@@ -372,7 +372,8 @@ class KeyExchangeTest
     }
 
     @ParameterizedTest
-    @CsvSource({"TLSv1.2, ukehi/1, TLSv1.2", "TLSv1.3, '', does not speak", "TLSv1.3, h2, application"})
+    @CsvSource({
+        "TLSv1.2, ukehi/1, does not speak TLS 1.3", "TLSv1.3, '', does not speak", "TLSv1.3, h2, application"})
     void shouldGiveNoKeysWhenTheProtocolIsAnother(final String version, final String name, final String reason)
         throws Exception
     {
@@ -517,16 +518,16 @@ class KeyExchangeTest
     }
 
     @Test
-    void shouldWarnOfTheCertificateInAChainThatEndsFirst() throws Exception
+    void shouldNotWarnOfACertificateInAChainThatIsNoIssuer() throws Exception
     {
-        assertFalse(client.credentials.isEndingSoon());
+        assertFalse(client.credentials.firstToEnd().isRenewalDue(Instant.now()));
         pki.authority.issue(pki.of("between"), "CN=between", Instant.now().minus(Duration.ofDays(365)),
             Instant.now().plus(Duration.ofDays(1)), BOTH);
         final Path chain = pki.of("shop").resolve("tls.crt");
         Pki.put(chain, Files.readString(chain) + Files.readString(pki.of("between").resolve("tls.crt")));
         final Credentials credentials = new Credentials(Credentials.Texts.read(pki.of("shop")));
-        assertTrue(credentials.isEndingSoon());
-        assertTrue(credentials.toString().contains("CN=between"));
+        assertFalse(credentials.firstToEnd().isRenewalDue(Instant.now()));
+        assertTrue(credentials.firstToEnd().subject().contains("CN=shop"));
     }
 
     @Tag("long")
@@ -540,8 +541,8 @@ class KeyExchangeTest
     @Test
     void shouldNameTheKeyOfTheAuthorityInACertificate() throws Exception
     {
-        final byte[] own = Credentials.certificates(pki.certificate(), "").getFirst().getExtensionValue("2.5.29.14");
-        final byte[] named = Credentials.certificates(client.credentials.texts.certificate(), "").getFirst()
+        final byte[] own = Pem.certificates(pki.certificate(), "").getFirst().getExtensionValue("2.5.29.14");
+        final byte[] named = Pem.certificates(client.credentials.texts.certificate(), "").getFirst()
             .getExtensionValue("2.5.29.35");
         assertArrayEquals(Arrays.copyOfRange(own, 4, own.length), Arrays.copyOfRange(named, 6, named.length));
     }

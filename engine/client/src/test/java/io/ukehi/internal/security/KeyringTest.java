@@ -52,7 +52,7 @@ class KeyringTest
     private Partner admit(final String name, final Role role) throws Exception
     {
         final Path files = Files.exists(pki.of(name)) ? pki.of(name) : pki.issue(name, role);
-        final Partner partner = member.admit(Credentials.certificates(Credentials.Texts.read(files).certificate(), ""),
+        final Partner partner = member.admit(Pem.certificates(Credentials.Texts.read(files).certificate(), ""),
             ++process, member.chooseKeyId(), new byte[DatagramKey.SECRET_LENGTH]).partner();
         partner.newestOpeningKey.usedNs = ++busyNs;
         return partner;

@@ -1,10 +1,10 @@
 package io.ukehi.internal.backup;
 
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.snapshot.BackupReader;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotException;
 import io.ukehi.internal.snapshot.SnapshotManifest;
-import java.io.FileOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +15,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,40 +57,24 @@ public final class BackupFile
         }
     }
 
-    /** Stores the backups of groups, and returns their manifests. Replaces an earlier file of that name. */
+    /** Stores the backups of groups, and returns their manifests. {@link OutputFile} has the rules for the name. */
     public static List<SnapshotManifest> store(final Path file, final int count, final Source source)
         throws IOException
     {
-        final Path absolute = file.toAbsolutePath();
-        final Path unfinished = absolute.resolveSibling(absolute.getFileName() + ".part");
         final List<SnapshotManifest> manifests = new ArrayList<>();
-        try
+        OutputFile.write(file, OutputFile.Access.PRIVATE, out ->
         {
-            try (FileOutputStream out = new FileOutputStream(unfinished.toFile()))
+            out.write(count > 1 ? head(count) : new byte[0]);
+            for (int i = 0; i < count; i++)
             {
-                out.write(count > 1 ? head(count) : new byte[0]);
-                for (int i = 0; i < count; i++)
+                try (InputStream in = source.open(i))
                 {
-                    try (InputStream in = source.open(i))
-                    {
-                        final BackupReader backup = new BackupReader(in);
-                        backup.copyTo(out);
-                        manifests.add(backup.manifest());
-                    }
+                    final BackupReader backup = new BackupReader(in);
+                    backup.copyTo(out);
+                    manifests.add(backup.manifest());
                 }
-                out.getFD().sync();
             }
-            Files.move(unfinished, absolute, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        }
-        catch (final Throwable thrown)
-        {
-            Files.deleteIfExists(unfinished);
-            throw thrown;
-        }
-        try (FileChannel directory = FileChannel.open(absolute.getParent(), StandardOpenOption.READ))
-        {
-            directory.force(true);
-        }
+        });
         return manifests;
     }
 
@@ -103,13 +85,18 @@ public final class BackupFile
     }
 
     /**
-     * Reads a whole file, and so verifies it. It may be a pipe.
+     * Reads a whole file, and so verifies it. It may be a pipe, or "-" for the standard input.
      *
      * @throws SnapshotException if the file is not a backup, or is damaged or incomplete.
      */
     public static List<Part> verify(final Path file) throws IOException
     {
-        try (PushbackInputStream in = new PushbackInputStream(Files.newInputStream(file), HEAD_LENGTH))
+        if (Files.isDirectory(file))
+        {
+            throw new IOException(file + " is a directory: name the file of a backup");
+        }
+        try (PushbackInputStream in =
+            new PushbackInputStream(OutputFile.isDash(file) ? System.in : Files.newInputStream(file), HEAD_LENGTH))
         {
             final byte[] head = in.readNBytes(HEAD_LENGTH);
             final int count = HEAD_LENGTH == head.length ? head[HEAD_LENGTH - Integer.BYTES] : 0;

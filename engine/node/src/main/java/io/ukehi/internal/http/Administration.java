@@ -5,7 +5,6 @@ import com.sun.net.httpserver.HttpExchange;
 import io.ukehi.codecs.client.AdminOperation;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -61,10 +60,8 @@ final class Administration
                 "a page of another origin may not do this. Behind a proxy, add its name to ukehi.http.hosts");
         }
         final String given = headers.getFirst("Authorization");
-        // Takes as long for a wrong token as for the right one.
         if (null == given || !given.regionMatches(true, 0, SCHEME, 0, SCHEME.length()) ||
-            !MessageDigest.isEqual(access.token().getBytes(StandardCharsets.UTF_8),
-            given.substring(SCHEME.length()).trim().getBytes(StandardCharsets.UTF_8)))
+            !HttpToken.isSame(access.token(), given.substring(SCHEME.length()).trim()))
         {
             exchange.getResponseHeaders().set("WWW-Authenticate", SCHEME + "realm=\"ukehi\"");
             return Answer.text(Answer.UNAUTHORIZED, "the token is missing or wrong");

@@ -65,7 +65,7 @@ public interface ServedMember
     String livenessProblem();
 
     /**
-     * Null if the member has a leader, room on its disk, and has caught up; otherwise what is missing, for an operator.
+     * Null if the member is ready for clients; otherwise what is missing.
      *
      * @throws InterruptedException if the request has taken too long.
      */

@@ -10,7 +10,14 @@ final class AdminRefusal
     {
     }
 
-    static String explain(final AdminOutcome code)
+    /** @param text what the member has said; may be empty. */
+    static String explain(final AdminOutcome code, final String text)
+    {
+        // The member also calls a request invalid that needs another role.
+        return text.isEmpty() ? explain(code) : AdminOutcome.INVALID == code ? text : explain(code) + ": " + text;
+    }
+
+    private static String explain(final AdminOutcome code)
     {
         return switch (code)
         {

@@ -6,6 +6,8 @@ import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClusterIdentities;
+import io.ukehi.internal.http.HttpToken;
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.node.NodeContext;
@@ -14,10 +16,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.Strings;
 import org.json.JSONObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,14 +34,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = "Stores the cluster's state in a file, while the cluster goes on. The file gets its name when it " +
-        "is complete and verified. A member sends it over HTTP: a follower, if one answers. Name a single member " +
-        "with -e to choose it. The file has all groups, each at an index of its own.")
+        "is complete and verified. A member sends it over HTTP, or with security over HTTPS: a follower, if one " +
+        "answers. Name a single member with -e to choose it. The file has all groups, each at an index of its own.")
 final class BackupCommand extends ClusterCommand
 {
     /** A member that has not even begun a snapshot after this time will not take one. */
     private static final long IDLE_LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
-    /** A member answers within 5 s, and sends a backup without pauses. */
-    private static final int READ_TIMEOUT_MS = 30_000;
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     @Option(
@@ -59,7 +57,13 @@ final class BackupCommand extends ClusterCommand
         description = "Makes a backup also from members without a leader, whose state may be old.")
     private boolean isStale;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup. An earlier file is replaced.")
+    @Option(
+        names = "--plain",
+        description = "Sends the token and the data unencrypted, also if the members or this client have security.")
+    private boolean isPlain;
+
+    @Parameters(index = "0", paramLabel = "FILE",
+        description = "The backup, or - for the standard output. An earlier file is replaced.")
     private Path file;
 
     @Override
@@ -70,6 +74,7 @@ final class BackupCommand extends ClusterCommand
             print(file, BackupFile.verify(file).stream().map(BackupFile.Part::manifest).toList(), output);
             return 0;
         }
+        prepare(file, output);
         final String secret = secret();
         final List<HttpStatus.Answer> answers = ask(cluster.given().groups(1));
         if (!HttpStatus.learnGroupCount(cluster, answers))
@@ -79,6 +84,17 @@ final class BackupCommand extends ClusterCommand
         final List<ClientContext> groups = cluster.contextsOfKeys();
         print(file, BackupFile.store(file, groups.size(), i -> open(groups.get(i), secret)), output);
         return 0;
+    }
+
+    /** Fails before the work begins if a backup cannot go to a file. */
+    static void prepare(final Path file, final Output output) throws IOException
+    {
+        if (OutputFile.isTerminal(file))
+        {
+            throw new IllegalStateException("a backup is no text: name a file, or send the output into a pipe");
+        }
+        OutputFile.check(file);
+        output.makeRoomFor(file);
     }
 
     private InputStream open(final ClientContext group, final String secret) throws IOException
@@ -101,15 +117,19 @@ final class BackupCommand extends ClusterCommand
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
             members = members(group);
         }
-        final HttpStatus.Answer source = members.getFirst();
+        // During an upgrade, or with an expired certificate, only some members can encrypt.
+        final boolean mustBeSafe = !isPlain && !Strings.isEmpty(group.securityDirectoryName());
+        final HttpStatus.Answer source = members.stream().filter(member -> !mustBeSafe || BackupRequests.isSafe(member))
+            .findFirst().orElse(members.getFirst());
         // Entries that another member knows to be committed must be in the backup too.
         long index = members.stream()
             .mapToLong(member -> Math.max(member.status().commitIndex(), member.leaderCommitIndex()))
             .max().orElseThrow();
+        final BackupRequests requests = new BackupRequests(source, secret, group.securityDirectoryName(), isPlain);
         long idleSinceNs = System.nanoTime();
         while (System.nanoTime() - idleSinceNs < IDLE_LIMIT_NS)
         {
-            final HttpURLConnection request = ask(source, secret, index);
+            final HttpURLConnection request = requests.send(index);
             switch (request.getResponseCode())
             {
                 case HttpURLConnection.HTTP_OK ->
@@ -132,13 +152,13 @@ final class BackupCommand extends ClusterCommand
 
     private String secret() throws IOException
     {
-        final String given = null == token ? cluster.local().get(NodeContext.HTTP_TOKEN_PROP_NAME, "") : token;
+        final String given = null == token ? cluster.local().literal(NodeContext.HTTP_TOKEN_PROP_NAME, "") : token;
         if (given.isEmpty())
         {
             throw new IllegalStateException("a backup needs the token of the members: set ukehi.http.token on them " +
                 "(in a program also ukehi.http.endpoint), and --token or UKEHI_HTTP_TOKEN here");
         }
-        return given.startsWith("@") ? Files.readString(Path.of(given.substring(1))).strip() : given;
+        return HttpToken.resolve(given);
     }
 
     /** Members that answer over HTTP, the best source of a backup first: followers, and of these the most advanced. */
@@ -183,21 +203,6 @@ final class BackupCommand extends ClusterCommand
     {
         return new IllegalStateException("no member answers over HTTP at " + cluster.given().endpoints() + ". By " +
             "default a member answers only on its own machine: run this there, or set ukehi.http.endpoint on it");
-    }
-
-    private static HttpURLConnection ask(final HttpStatus.Answer member, final String secret, final long index)
-        throws IOException
-    {
-        final URI uri = URI.create("http://" + HttpStatus.hostOf(member.address()) + ":" +
-            member.address().getPort() + member.prefix() + "/admin/backup?index=" + index);
-        // Connects directly, as for the status: a proxy of the JVM is meant for other hosts, and must not get the
-        // token.
-        final HttpURLConnection request = (HttpURLConnection)uri.toURL().openConnection(Proxy.NO_PROXY);
-        request.setRequestMethod("POST");
-        request.setRequestProperty("Authorization", "Bearer " + secret);
-        request.setConnectTimeout(READ_TIMEOUT_MS);
-        request.setReadTimeout(READ_TIMEOUT_MS);
-        return request;
     }
 
     /** Says on standard error how far a long transfer is. */

@@ -183,6 +183,10 @@ final class BridgeCommand
             {
                 throw new IllegalArgumentException("give either --members, for data directories here, or --backup");
             }
+            if (null != backup)
+            {
+                BackupCommand.prepare(backup, output);
+            }
             final Map<String, Object> made = new TreeMap<>();
             final ClusterImport.Summary summary = null == members ? importTo(backup) : restore(made);
             final StringBuilder text = new StringBuilder("imported the snapshot of " + summary.time() +

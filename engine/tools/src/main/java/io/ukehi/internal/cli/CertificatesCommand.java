@@ -5,6 +5,7 @@ import io.ukehi.internal.security.Authority;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -67,17 +68,44 @@ final class CertificatesCommand implements Callable<Integer>
                 "'" + parts[0] + "' is there twice");
             identities.add(new ClientIdentity(parts[0], Credentials.roleNamed(parts[1])));
         }
+        refuseNewAuthorityOverHolders(identities);
         final Authority authority = new Authority(directory);
         final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         final Instant end = now.plus(days, ChronoUnit.DAYS);
+        if (authority.isNew())
+        {
+            System.err.println("ukehi: made a NEW certificate authority in " + directory.toAbsolutePath() + ". No " +
+                "running member or client trusts it. To renew certificates, name the directory with their ca.key");
+        }
+        else if (end.isAfter(authority.validity().end()))
+        {
+            System.err.println("ukehi: the CA ends before these certificates, at " + authority.validity().end() +
+                ". See \"Renewing certificates and changing the CA\" in the manual");
+        }
         for (final ClientIdentity identity : identities)
         {
             final Path target = directory.resolve(identity.name());
             authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
             output.print(target + ": role " + identity.role() + ", valid until " + end,
-                "directory", target.toString(), "role", identity.role().toString(), "validUntil", end.toString());
+                "directory", target.toString(), "role", identity.role().toString(), "validUntil", end.toString(),
+                "isAuthorityNew", authority.isNew());
         }
         return 0;
+    }
+
+    /** The CA's files were moved away, and a new CA would overwrite the certificates that the cluster trusts. */
+    private void refuseNewAuthorityOverHolders(final List<ClientIdentity> identities)
+    {
+        final boolean hasAuthority =
+            Files.exists(directory.resolve(Credentials.CA_FILE)) || Files.exists(directory.resolve(Authority.KEY_FILE));
+        for (final ClientIdentity identity : identities)
+        {
+            if (!hasAuthority && Files.exists(directory.resolve(identity.name()).resolve(Credentials.CERTIFICATE_FILE)))
+            {
+                throw new IllegalStateException(directory + " has a certificate for " + identity.name() + ", but no " +
+                    "CA: put ca.crt and ca.key back to renew it, or name a new directory for a new CA");
+            }
+        }
     }
 
     private void require(final boolean holds, final String rule)

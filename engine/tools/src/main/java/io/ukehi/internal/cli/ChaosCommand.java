@@ -19,13 +19,15 @@ import io.ukehi.internal.cli.trial.ChaosSecurity;
 import io.ukehi.internal.cli.trial.DemoVerifier;
 import io.ukehi.internal.cli.trial.ScratchDirectory;
 import io.ukehi.internal.cli.trial.TrialCluster;
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.settings.TimeText;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.ReadConsistency;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -132,6 +134,11 @@ final class ChaosCommand implements Callable<Integer>
                 "--nodes must be 1 to 7, --clients 1 to 64, --keys 1 or more, --duration 1s or more");
         }
         output.explain();
+        if (null != historyFile)
+        {
+            OutputFile.check(historyFile);
+            output.makeRoomFor(historyFile);
+        }
         readKinds();
         final boolean isEqual;
         try (ScratchDirectory scratch = ScratchDirectory.open(directory);
@@ -355,10 +362,12 @@ final class ChaosCommand implements Callable<Integer>
         printCounts();
         if (null != historyFile)
         {
-            try (BufferedWriter writer = Files.newBufferedWriter(historyFile))
+            OutputFile.write(historyFile, OutputFile.Access.USUAL, out ->
             {
+                final BufferedWriter writer = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
                 history.write(writer);
-            }
+                writer.flush();
+            });
             System.out.println("history without stale reads: " + historyFile);
         }
     }

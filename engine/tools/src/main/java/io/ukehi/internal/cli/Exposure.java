@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.security.Credentials;
+import io.ukehi.internal.security.Validity;
 import io.ukehi.node.MemberAddress;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
 import java.util.List;
 import org.agrona.Strings;
 
@@ -42,9 +44,10 @@ final class Exposure
             return;
         }
         final Path directory = Path.of(context.securityDirectoryName());
-        final Credentials credentials = Credentials.load(directory, true);
-        findings.add(credentials.isEndingSoon() ?
-            Finding.warning(WHAT, credentials + ": renew it") : Finding.ok(WHAT, credentials.toString()));
+        final Validity validity = Credentials.load(directory, true).firstToEnd();
+        final Instant now = Instant.now();
+        findings.add(validity.isRenewalDue(now) ?
+            Finding.warning(WHAT, validity.describe(now)) : Finding.ok(WHAT, validity.describe(now)));
         if (context.securityPlain())
         {
             findings.add(Finding.warning(WHAT,
@@ -56,6 +59,12 @@ final class Exposure
             Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ))
         {
             findings.add(Finding.warning(WHAT, "all users can read the key: chmod o-r " + key));
+        }
+        final Path data = Path.of(context.dataDirectoryName());
+        if (data.getFileSystem().supportedFileAttributeViews().contains("posix") && Files.exists(data) &&
+            Files.getPosixFilePermissions(data).contains(PosixFilePermission.OTHERS_EXECUTE))
+        {
+            findings.add(Finding.warning(WHAT, "all users may enter the data directory: chmod o-rx " + data));
         }
         final MemberAddress own = context.listenAddress();
         findings.add(port(own.host(), own.peerPort()));

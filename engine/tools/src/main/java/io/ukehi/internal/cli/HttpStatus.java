@@ -43,10 +43,11 @@ final class HttpStatus
      * @param prefix     of all paths, empty unless the members have several groups.
      * @param groupCount of the member; 1 in the answer for one of several groups.
      * @param plain      what it says about plain datagrams; null unless it has security and takes them.
+     * @param certificate what it says about its certificate; null without security, and for 0.3.0 or before.
      */
     record Answer(
         InetSocketAddress address, String prefix, int groupId, int groupCount, MemberStatus status, boolean isDiskFull,
-        long leaderCommitIndex, String plain)
+        long leaderCommitIndex, String plain, String certificate, boolean isCertificateRefused)
     {
     }
 
@@ -90,7 +91,8 @@ final class HttpStatus
                 hostOf(address), address.getPort(), prefix + StatusRequest.PATH, timeoutNs)));
             return context.clusterId() != status.number("clusterId") ? null : new Answer(
                 address, prefix, (int)status.number("groupId"), status.values.optInt("groups", 1), status.member(),
-                status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain());
+                status.values.optBoolean("isDiskFull"), status.values.optLong("leaderCommitIndex"), status.plain(),
+                status.values.optString("certificate", null), status.values.optBoolean("isCertificateRefused"));
         }
         catch (final IOException | RuntimeException ignore)
         {

@@ -42,7 +42,7 @@ final class MembersCommand extends ClusterCommand
     @Override
     public Integer call()
     {
-        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        try (UkehiClient client = UkehiClient.openForQueries(cluster.context()))
         {
             final List<ClusterMember> members = client.members(cluster.timeout());
             if (output.isJson())
@@ -74,7 +74,7 @@ final class MembersCommand extends ClusterCommand
         final String done,
         final Function<UkehiClient, AdminAnswer> request)
     {
-        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        try (UkehiClient client = UkehiClient.openForQueries(cluster.context()))
         {
             final AdminAnswer answer = request.apply(client);
             if (answer.isSuccess())
@@ -82,8 +82,7 @@ final class MembersCommand extends ClusterCommand
                 output.print(done, "done", done);
                 return 0;
             }
-            throw new IllegalStateException(AdminRefusal.explain(answer.outcome()) +
-                (answer.text().isEmpty() ? "" : ": " + answer.text()));
+            throw new IllegalStateException(AdminRefusal.explain(answer.outcome(), answer.text()));
         }
     }
 

@@ -125,6 +125,14 @@ final class NodeCommand implements Callable<Integer>
         }
     }
 
+    private static void startWatchesOfReaders(final UkehiNode node)
+    {
+        if (node.context().stateMachine() instanceof final KvStateMachine store)
+        {
+            store.startWatchesWith(node::submit);
+        }
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException
     {
@@ -135,6 +143,7 @@ final class NodeCommand implements Callable<Integer>
             UkehiGroups groups = launch())
         {
             final List<UkehiNode> nodes = IntStream.range(0, groups.count()).mapToObj(groups::group).toList();
+            nodes.forEach(NodeCommand::startWatchesOfReaders);
             final NodeContext context = nodes.getFirst().context();
             final Path data = Path.of(context.dataDirectoryName());
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +

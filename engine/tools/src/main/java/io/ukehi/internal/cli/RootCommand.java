@@ -17,13 +17,14 @@ import io.ukehi.internal.cli.kv.WatchCommand;
 import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.cli.offline.WalCommand;
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvException;
 import io.ukehi.log.StorageException;
 import io.ukehi.node.ConfigurationException;
 import io.ukehi.node.LaunchException;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ final class RootCommand
         // "@team" is a value here, not the name of a file with arguments.
         commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.registerConverter(Path.class, text -> Path.of(TypedText.withHome(text)));
         commandLine.registerConverter(int.class, RootCommand::wholeNumber);
         commandLine.registerConverter(Integer.class, RootCommand::wholeNumber);
         final CommandLine.IParameterExceptionHandler usage = commandLine.getParameterExceptionHandler();
@@ -196,19 +198,9 @@ final class RootCommand
         {
             throw failure;
         }
-        commandLine.getErr().println("ukehi: " + explain(failure));
+        commandLine.getErr().println("ukehi: " + (failure instanceof final IOException ofFile ?
+            FileErrors.explain(ofFile) : failure.getMessage()));
         return failure instanceof OutcomeUnknownException ?
             ClusterOptions.EXIT_UNKNOWN : commandLine.getCommandSpec().exitCodeOnExecutionException();
-    }
-
-    /** Java's messages about files hold the file's name only. */
-    private static String explain(final Exception failure)
-    {
-        return switch (failure)
-        {
-            case NoSuchFileException missing -> "there is no file or directory " + missing.getFile();
-            case AccessDeniedException denied -> "no permission to read or write " + denied.getFile();
-            default -> failure.getMessage();
-        };
     }
 }

@@ -41,7 +41,8 @@ final class SnapshotCommand extends ClusterCommand
         final AdminOutcome code = client.takeSnapshot(member, cluster.timeout());
         if (AdminOutcome.STARTED != code)
         {
-            throw new IllegalStateException("member " + member + " takes no snapshot: " + AdminRefusal.explain(code));
+            throw new IllegalStateException(
+                "member " + member + " takes no snapshot: " + AdminRefusal.explain(code, client.lastAdminText()));
         }
         final Progress progress = new Progress(cluster.timeoutNs());
         MemberStatus status = client.status(member, cluster.timeout());

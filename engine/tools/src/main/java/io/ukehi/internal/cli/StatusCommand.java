@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer, or members belong to different clusters, or to another one than " +
-        "ukehi.client.cluster.identity names.")
+        "leader, a member does not answer or its certificate has expired, or members belong to different clusters, " +
+        "or to another one than ukehi.client.cluster.identity names.")
 final class StatusCommand extends ClusterCommand
 {
     private static final double MIB = 1 << 20;
@@ -35,7 +35,7 @@ final class StatusCommand extends ClusterCommand
         {
             final List<StatusSource.Group> groups = source.read();
             groups.forEach(group -> print(group, groups.size() > 1, output));
-            return groups.stream().noneMatch(StatusSource.Group::isForeign) &&
+            return groups.stream().noneMatch(group -> group.isForeign() || group.isAnyLockedOut()) &&
                 groups.stream().map(StatusSource.Group::status).allMatch(
                 status -> status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2) ? 0 : 1;
         }

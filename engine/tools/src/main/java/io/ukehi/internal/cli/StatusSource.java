@@ -1,9 +1,9 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.client.ClientConfigurationException;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.ClusterStatus;
-import io.ukehi.client.MemberStatus;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.client.ClusterIdentities;
@@ -37,9 +37,11 @@ final class StatusSource implements AutoCloseable
      * The status of a group.
      *
      * @param notes   lines with what members say only over HTTP.
+     * @param isAnyLockedOut whether a member says that others refuse its certificate.
      * @param allowed the clusters that the settings name.
      */
-    record Group(int id, ClusterStatus status, List<String> notes, ClusterIdentities allowed)
+    record Group(
+        int id, ClusterStatus status, List<String> notes, boolean isAnyLockedOut, ClusterIdentities allowed)
     {
         /** Whether a member belongs to another cluster than the settings name. */
         boolean isForeign()
@@ -104,16 +106,31 @@ final class StatusSource implements AutoCloseable
         final List<HttpStatus.Answer> answers =
             asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
         final List<String> notes = answers.stream().flatMap(answer -> Stream.of(
-            answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain())
+            answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
+            answer.certificate())
             .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note))).toList();
+        final boolean isAnyLockedOut = answers.stream().anyMatch(HttpStatus.Answer::isCertificateRefused);
+        final ClusterStatus overHttp =
+            new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of());
         if (answers.size() == asked.size())
         {
-            final List<MemberStatus> members = answers.stream().map(HttpStatus.Answer::status).toList();
-            return new Group(context.groupId(), new ClusterStatus(members, List.of()), notes, allowed);
+            return new Group(context.groupId(), overHttp, notes, isAnyLockedOut, allowed);
         }
-        clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
+        try
+        {
+            clients[index] = null == clients[index] ? UkehiClient.openForQueries(context) : clients[index];
+        }
+        catch (final ClientConfigurationException ex)
+        {
+            if (!isAnyLockedOut)
+            {
+                throw ex;
+            }
+            // The command has the expired certificate of this machine's member, and can show only what HTTP has said.
+            return new Group(context.groupId(), overHttp, notes, true, allowed);
+        }
         final Duration timeout = isSilent ? Duration.ZERO : Duration.ofNanos(timeoutNs);
-        return new Group(context.groupId(), clients[index].clusterStatus(timeout), notes, allowed);
+        return new Group(context.groupId(), clients[index].clusterStatus(timeout), notes, isAnyLockedOut, allowed);
     }
 
     @Override

@@ -14,13 +14,15 @@ final class StepDownCommand extends ClusterCommand
     @Override
     public Integer call()
     {
-        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        try (UkehiClient client = UkehiClient.openForQueries(cluster.context()))
         {
+            // This waits for a leader.
+            client.members(cluster.timeout());
             final int before = client.leaderId();
             final AdminOutcome code = client.stepDown(cluster.timeout());
             if (AdminOutcome.STARTED != code)
             {
-                throw new IllegalStateException(AdminRefusal.explain(code));
+                throw new IllegalStateException(AdminRefusal.explain(code, client.lastAdminText()));
             }
             output.print("member " + before + " has stepped down; member " + client.leaderId() + " leads in term " +
                 client.term(), "leaderId", client.leaderId(), "term", client.term(), "formerLeaderId", before);

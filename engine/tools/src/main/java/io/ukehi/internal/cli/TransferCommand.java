@@ -18,8 +18,10 @@ final class TransferCommand extends ClusterCommand
     @Override
     public Integer call()
     {
-        try (UkehiClient client = UkehiClient.connect(cluster.context()))
+        try (UkehiClient client = UkehiClient.openForQueries(cluster.context()))
         {
+            // This waits for a leader.
+            client.members(cluster.timeout());
             final int before = client.leaderId();
             final AdminOutcome code = client.transferLeadership(target, cluster.timeout());
             switch (code)
@@ -37,7 +39,7 @@ final class TransferCommand extends ClusterCommand
                     throw new IllegalStateException("another transfer is in progress: try again");
 
                 default:
-                    throw new IllegalStateException(AdminRefusal.explain(code));
+                    throw new IllegalStateException(AdminRefusal.explain(code, client.lastAdminText()));
             }
         }
     }

@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.settings.Settings;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvClient;
 import io.ukehi.partition.GroupClients;
 import io.ukehi.partition.KeyRouter;
@@ -249,9 +250,13 @@ public final class ClusterOptions
             .messageTimeoutNs(timeoutNs());
         if (null != endpoints)
         {
-            context.endpoints(endpoints);
+            context.endpoints(TypedText.unquoted(endpoints.strip()));
         }
-        else if (context.endpoints().isEmpty() && !local().applyTo(context))
+        if (!context.endpoints().isEmpty())
+        {
+            lendCertificate(context);
+        }
+        else if (!local().applyTo(context))
         {
             // The default addresses may belong to a single node, which is a cluster too.
             context.endpoints(DEV_ENDPOINTS).tellsEndpointCount(false);
@@ -269,5 +274,17 @@ public final class ClusterOptions
             context.groupId(groupId);
         }
         return context;
+    }
+
+    private void lendCertificate(final ClientContext context)
+    {
+        try
+        {
+            local().lendCertificateWithinCluster(context);
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // A command with endpoints of its own does not need the settings of this machine's member.
+        }
     }
 }

@@ -2,10 +2,12 @@ package io.ukehi.internal.cli.common;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.SettingsFile;
+import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.Strings;
 
 /**
@@ -52,7 +55,8 @@ public final class LocalMember
         {
             if (!Strings.isEmpty(named))
             {
-                return new LocalMember(System.getenv(), List.of(Path.of(named)));
+                return new LocalMember(
+                    System.getenv(), List.of(Path.of(TypedText.withHome(TypedText.unquoted(named)))));
             }
             final Map<String, String> environment = variables(VARIABLES);
             environment.putAll(System.getenv());
@@ -71,13 +75,19 @@ public final class LocalMember
         if (Files.isReadable(file))
         {
             SettingsFile.read(file).properties().forEach((name, value) -> variables.put(
-                Settings.environmentName(name.toString()), value.toString().replaceFirst("^([\"'])(.*)\\1$", "$2")));
+                Settings.environmentName(name.toString()), TypedText.unquoted(value.toString())));
         }
         return variables;
     }
 
-    /** The value of a member's setting. */
+    /** The value of a member's setting, without quotes around it. */
     public String get(final String property, final String fallback)
+    {
+        return TypedText.unquoted(literal(property, fallback));
+    }
+
+    /** The value of a member's setting as it was written. */
+    public String literal(final String property, final String fallback)
     {
         return System.getProperty(property, values.getOrDefault(Settings.environmentName(property), fallback)).strip();
     }
@@ -114,14 +124,46 @@ public final class LocalMember
         {
             context.groupId((int)number("ukehi.group.id", 0));
         }
+        lendCertificate(context);
+        return true;
+    }
+
+    /** Gives a client this member's certificate, if its endpoints name one of this cluster's members. */
+    void lendCertificateWithinCluster(final ClientContext context)
+    {
+        final List<String> named =
+            Stream.of(context.endpoints().split(",")).map(entry -> entry.replaceFirst(".*=", "").strip()).toList();
+        // A user who may not read the key can still ask for the status over HTTP.
+        if (members.stream().map(NodeAddress::clientEndpoint).anyMatch(named::contains) &&
+            Files.isReadable(Path.of(securityDirectory(), Credentials.KEY_FILE)))
+        {
+            lendCertificate(context);
+        }
+    }
+
+    private String securityDirectory()
+    {
+        final String text = literal("ukehi.security.dir", "");
+        try
+        {
+            return TypedText.directory(text);
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            // The client reports that there is no such directory.
+            return text;
+        }
+    }
+
+    private void lendCertificate(final ClientContext context)
+    {
         // While security is being switched on or off, some members may lack it, and all accept plain clients.
-        final String security = get("ukehi.security.dir", "");
+        final String security = securityDirectory();
         if (null == context.securityDirectoryName() && !security.isEmpty() &&
             !Boolean.parseBoolean(get("ukehi.security.plain", "false")))
         {
             context.securityDirectoryName(security);
         }
-        return true;
     }
 
     /** Where a member answers HTTP: at its client port, unless it is this machine's member, whose settings say it. */

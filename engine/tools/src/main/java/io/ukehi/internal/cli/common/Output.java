@@ -1,7 +1,9 @@
 package io.ukehi.internal.cli.common;
 
 import io.ukehi.internal.http.Json;
+import io.ukehi.internal.os.OutputFile;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Option;
@@ -26,7 +28,7 @@ public final class Output
     private Format format = Format.TABLE;
 
     /** Where text went before {@link #explain()}. */
-    private final PrintStream results = System.out;
+    private PrintStream results = System.out;
 
     /** Whether a program reads the result. */
     public boolean isJson()
@@ -40,6 +42,16 @@ public final class Output
         if (isJson())
         {
             System.setOut(System.err);
+        }
+    }
+
+    /** If a file is the standard output, everything else is printed to the standard error from now on. */
+    public void makeRoomFor(final Path file)
+    {
+        if (OutputFile.isStandardOutput(file))
+        {
+            System.setOut(System.err);
+            results = System.err;
         }
     }
 

@@ -50,7 +50,15 @@ public final class ImportCommand extends ClusterCommand
     {
         try
         {
-            storeAll(new ImportReader(System.in));
+            final ImportReader in = new ImportReader(System.in);
+            try
+            {
+                storeAll(in);
+            }
+            finally
+            {
+                in.omissions().forEach(omission -> System.err.println("ukehi: " + omission));
+            }
         }
         catch (final IOException | IllegalStateException | IllegalArgumentException | UkehiClientException |
             KvException ex)

@@ -1,6 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
-import io.ukehi.internal.settings.SettingsFile;
+import io.ukehi.internal.os.TextFile;
 import io.ukehi.kv.KvCodec;
 import io.ukehi.kv.KvTransaction;
 import java.io.BufferedInputStream;
@@ -11,10 +11,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.json.JSONException;
 import org.json.JSONObject;
 import org.json.JSONTokener;
@@ -22,8 +28,11 @@ import org.json.JSONTokener;
 /** Reads the input of {@code ukehi import}. Refuses what the import would not store as its author meant it. */
 final class ImportReader
 {
-    private static final char MARK = '\uFEFF';
     private static final long MAX_TTL_MS = TimeUnit.NANOSECONDS.toMillis(KvTransaction.MAX_TTL_NS);
+    /** What our own commands print. A version belongs to the cluster that has given it. */
+    private static final Set<String> OWN_FIELDS =
+        Set.of("key", "keyBase64", "value", "valueBase64", "ttlMs", "version", "lock");
+    private static final int MAX_NAMED_FIELDS = 20;
     private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
         "commands. If the entries are right as they are, remove that name";
 
@@ -41,12 +50,15 @@ final class ImportReader
     private long lineCount;
     /** The database of Redis from which the entries come; null until one names it. */
     private Object database;
+    /** The fields that the import does not store, with the first line that has each. */
+    private final Map<String, Long> ignoredFields = new TreeMap<>();
+    private long lockCount;
 
     ImportReader(final InputStream input) throws IOException
     {
         in = new BufferedInputStream(input);
         in.mark(Integer.BYTES);
-        charset = SettingsFile.charset(in.readNBytes(Integer.BYTES));
+        charset = TextFile.charset(in.readNBytes(Integer.BYTES));
         in.reset();
         lineFeed = "\n".getBytes(charset);
         carriageReturn = "\r".getBytes(charset);
@@ -67,8 +79,10 @@ final class ImportReader
                 final Entry entry = entry(object);
                 if (!object.optBoolean("lock"))
                 {
+                    noteIgnoredFields(object);
                     return entry;
                 }
+                lockCount++;
             }
             return null;
         }
@@ -82,6 +96,38 @@ final class ImportReader
             throw new IllegalStateException(
                 "line " + lineCount + " is not as \"ukehi export\" prints it: " + ex.getMessage(), ex);
         }
+    }
+
+    private void noteIgnoredFields(final JSONObject object)
+    {
+        for (final String name : object.keySet())
+        {
+            // Of a text and its Base64, the import takes the Base64.
+            final boolean isKnown = OWN_FIELDS.contains(name) && !object.has(name + "Base64");
+            if (!isKnown && !object.isNull(name) && ignoredFields.size() < MAX_NAMED_FIELDS)
+            {
+                ignoredFields.putIfAbsent(name, lineCount);
+            }
+        }
+    }
+
+    /** What the input has had so far that the import does not store, as sentences for people. */
+    List<String> omissions()
+    {
+        final List<String> omissions = new ArrayList<>();
+        if (!ignoredFields.isEmpty())
+        {
+            omissions.add("the import has ignored " + ignoredFields.entrySet().stream()
+                .map(field -> JSONObject.quote(field.getKey()) + " (first in line " + field.getValue() + ")")
+                .collect(Collectors.joining(", ", "", ignoredFields.size() < MAX_NAMED_FIELDS ? "" : " and more")) +
+                ". It stores only keys and values, and a key expires only by \"ttlMs\"");
+        }
+        if (lockCount > 0)
+        {
+            omissions.add("the import has left out " + lockCount + (1 == lockCount ? " lock" : " locks") +
+                ", because a lock belongs to a session of the other cluster");
+        }
+        return omissions;
     }
 
     private JSONObject readObject()
@@ -112,7 +158,7 @@ final class ImportReader
             {
                 rest = readLine();
             }
-            else if (MARK != symbol && ',' != symbol && !Character.isWhitespace(symbol))
+            else if (TextFile.BYTE_ORDER_MARK != symbol && ',' != symbol && !Character.isWhitespace(symbol))
             {
                 throw new JSONException(
                     '[' == symbol ? "it begins an array" + CONVERT : "it has text outside an object. Remove that text");

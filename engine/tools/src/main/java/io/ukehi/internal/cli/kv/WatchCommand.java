@@ -41,7 +41,7 @@ public final class WatchCommand extends FollowingCommand implements KvWatchListe
 
     private Source open(final ClientContext context, final byte[] keyBytes)
     {
-        final UkehiClient client = UkehiClient.connect(context);
+        final UkehiClient client = UkehiClient.openForQueries(context);
         try
         {
             final KvWatch watch =

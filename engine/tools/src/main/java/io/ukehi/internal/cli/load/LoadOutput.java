@@ -2,8 +2,9 @@ package io.ukehi.internal.cli.load;
 
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.http.Json;
+import io.ukehi.internal.os.FileErrors;
+import io.ukehi.internal.os.OutputFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
@@ -32,19 +33,23 @@ final class LoadOutput
         output.explain();
         name = null != name ? name.replaceFirst("(?i)\\.(json|svg)$", "") : "load-" +
             LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-")) + ProcessHandle.current().pid();
+        if ("-".equals(name))
+        {
+            throw new IllegalArgumentException("--save names two files: for the standard output use --output json");
+        }
         if (name.isBlank() || name.endsWith("/"))
         {
             throw new IllegalArgumentException("--save needs the name of a file, such as " + name.strip() + "result");
         }
         for (final Path file : List.of(jsonFile(), pictureFile()))
         {
-            final Path directory = file.toAbsolutePath().getParent();
-            final boolean isWritable = Files.exists(file) ? Files.isWritable(file) && !Files.isDirectory(file) :
-                Files.isDirectory(directory) && Files.isWritable(directory);
-            if (!isWritable)
+            try
             {
-                throw new IllegalArgumentException("cannot write " + file.toAbsolutePath() +
-                    ": give --save a name in a directory that exists, and to which you may write");
+                OutputFile.check(file);
+            }
+            catch (final IOException ex)
+            {
+                throw new IllegalArgumentException("--save: " + FileErrors.explain(ex), ex);
             }
         }
     }
@@ -67,9 +72,9 @@ final class LoadOutput
             reports.forEach(report -> output.printObject(report.toJson().entrySet().stream()
                 .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue())).toArray()));
         }
-        Files.writeString(
-            jsonFile(), reports.stream().map(report -> Json.of(report.toJson()) + "\n").collect(Collectors.joining()));
-        Files.writeString(pictureFile(), LoadPicture.of(reports));
+        OutputFile.write(jsonFile(), OutputFile.Access.USUAL,
+            reports.stream().map(report -> Json.of(report.toJson()) + "\n").collect(Collectors.joining()));
+        OutputFile.write(pictureFile(), OutputFile.Access.USUAL, LoadPicture.of(reports));
         System.out.println("wrote " + jsonFile() + " and " + pictureFile());
     }
 }

@@ -1,7 +1,9 @@
 package io.ukehi.internal.cli.load;
 
+import io.ukehi.internal.os.TextFile;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +71,7 @@ public final class LoadReportCommand implements Callable<Integer>
     private static List<LoadReport> read(final Path file) throws IOException
     {
         final List<LoadReport> reports = new ArrayList<>();
-        try (Reader reader = Files.newBufferedReader(file))
+        try (Reader reader = new StringReader(TextFile.read(file)))
         {
             final JSONTokener objects = new JSONTokener(reader);
             do

@@ -1,9 +1,11 @@
 package io.ukehi.internal.cli.offline;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,11 @@ public final class RestoreCommand implements Callable<Integer>
 
     private ClusterRestore prepare() throws IOException
     {
+        if (OutputFile.isDash(file) || Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file))
+        {
+            throw new IllegalStateException("a restore verifies the backup before it uses it, and so cannot read it " +
+                "from a pipe: save it as a file first");
+        }
         try
         {
             return ClusterRestore.prepare(file, members, null == identity ? 0 : identityGiven());

@@ -1,9 +1,5 @@
 package io.ukehi.internal.cli.common;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.client.ClientContext;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
@@ -15,6 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LocalMemberTest
 {
@@ -51,10 +52,26 @@ class LocalMemberTest
     }
 
     @Test
+    void shouldLendItsCertificateOnlyForItsOwnCluster() throws IOException
+    {
+        Files.createFile(directory.resolve("tls.key"));
+        final LocalMember member =
+            new LocalMember(Map.of(), List.of(settings("ukehi.security.dir='" + directory + "'")));
+        final ClientContext own = new ClientContext().endpoints("1=127.0.0.1:9101");
+        final ClientContext other = new ClientContext().endpoints("1=127.0.0.1:9102");
+        member.lendCertificateWithinCluster(own);
+        member.lendCertificateWithinCluster(other);
+
+        assertEquals(directory.toString(), own.securityDirectoryName());
+        assertNull(other.securityDirectoryName());
+    }
+
+    @Test
     void shouldKeepQuotesInTheFileOfSettingsAsTheMemberDoes() throws IOException
     {
         final Path file = settings("ukehi.http.token=\"0123456789abcdef\"");
-        assertEquals("\"0123456789abcdef\"", new LocalMember(Map.of(), List.of(file)).get("ukehi.http.token", ""));
+        assertEquals(
+            "\"0123456789abcdef\"", new LocalMember(Map.of(), List.of(file)).literal("ukehi.http.token", ""));
     }
 
     @Test
