@@ -2,6 +2,7 @@ package io.ukehi.benchmarks;
 
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.Durability;
 import java.io.IOException;
@@ -66,7 +67,8 @@ public class LogAppendBenchmark
     @Setup(Level.Trial)
     public void begin() throws IOException
     {
-        final Path parent = Path.of(System.getProperty("ukehi.benchmark.dir", System.getProperty("java.io.tmpdir")));
+        final Path parent = Path.of(
+            System.getProperty(SettingList.BENCHMARK_DIR_PROP_NAME, System.getProperty("java.io.tmpdir")));
         directory = Files.createTempDirectory(parent, "ukehi-log-append");
         open();
     }

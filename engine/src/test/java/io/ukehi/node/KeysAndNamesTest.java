@@ -220,7 +220,7 @@ class KeysAndNamesTest
         cluster.start(1).client().submit(bytes("a")).thenRun(reported::join);
         cluster.start(2);
         cluster.start(3);
-        assertInstanceOf(IllegalStateException.class, reported.orTimeout(20, TimeUnit.SECONDS).join());
+        assertInstanceOf(UkehiClientException.class, reported.orTimeout(20, TimeUnit.SECONDS).join());
     }
 
     @Test

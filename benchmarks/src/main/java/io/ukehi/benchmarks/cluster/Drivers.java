@@ -3,6 +3,7 @@ package io.ukehi.benchmarks.cluster;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.settings.SettingList;
 import io.ukehi.node.DriverSockets;
 import io.ukehi.node.InvokedDriver;
 import org.agrona.CloseHelper;
@@ -17,7 +18,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 final class Drivers
 {
     /** The property that leaves Aeron's lengths at their defaults. */
-    static final String DEFAULTS = "ukehi.bench.defaults";
+    static final String DEFAULTS = SettingList.BENCH_DEFAULTS_PROP_NAME;
 
     private static final String UDP_MTU = "aeron.mtu.length";
     private static final String[][] PROPERTIES = {

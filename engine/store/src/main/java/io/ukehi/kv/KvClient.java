@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -40,8 +39,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public final class KvClient
 {
-    private static final int WATCH_ATTEMPTS = 100;
-    private static final long WATCH_PAUSE_NS = 20_000_000;
+    /** Reads while the leader commits one command. Each takes a round trip, so together they take seconds. */
+    private static final int WATCH_ATTEMPTS = 10_000;
 
     private static final UnsafeBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
@@ -454,7 +453,6 @@ public final class KvClient
             askWhetherPublished();
             for (int i = 0; i < WATCH_ATTEMPTS && KvStatus.NOT_FOUND == reply.status(); i++)
             {
-                LockSupport.parkNanos(WATCH_PAUSE_NS);
                 askWhetherPublished();
             }
             if (KvStatus.OK != reply.status())

@@ -68,6 +68,7 @@ public final class KvStateMachine implements StateMachine
     private final KvReads reads = new KvReads(this, command);
     private final KvChanges changes = new KvChanges();
     private volatile Consumer<byte[]> watchStarter;
+    private long watchStartIndex = -1;
     private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
     private final KvSnapshot snapshot = new KvSnapshot(this, walk);
     private final KvTransactions transactions = new KvTransactions(this, command);
@@ -365,13 +366,17 @@ public final class KvStateMachine implements StateMachine
     private void onWatchQuery(final long index, final Reply reply)
     {
         final Consumer<byte[]> submit = watchStarter;
-        if (!changes.isKnownToBePublished && null != submit)
+        // The client asks again and again, and the same index shows that the last command may still be in flight.
+        if (!changes.isKnownToBePublished && null != submit && watchStartIndex != index)
         {
+            watchStartIndex = index;
             final ExpandableArrayBuffer watch = new ExpandableArrayBuffer();
             final int length = KvCodec.encodeWatch(watch, 0);
             submit.accept(Arrays.copyOf(watch.byteArray(), length));
         }
-        answer(reply, changes.isKnownToBePublished ? KvStatus.OK : KvStatus.NOT_FOUND, index);
+        answer(reply,
+            changes.isKnownToBePublished ? KvStatus.OK : null == submit ? KvStatus.MALFORMED : KvStatus.NOT_FOUND,
+            index);
     }
 
     /**

@@ -7,16 +7,20 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ukehi.Await;
 import io.ukehi.Repository;
+import io.ukehi.internal.security.Authority;
 import io.ukehi.metrics.Metric;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
+import io.ukehi.statemachine.ClientIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,12 +45,16 @@ class UkehiMetricsTest
     private final PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private volatile List<Metric> present = measured;
 
-    /** A node after a command and an error. */
+    /** A node with security, after a command and an error. */
     @BeforeAll
     static void measure(@TempDir final Path directory) throws Exception
     {
+        final Path files = directory.resolve("one");
+        new Authority(directory.resolve("ca")).issue(files, new ClientIdentity("one", ClientIdentity.Role.MEMBER),
+            Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(Duration.ofDays(365)));
         final NodeContext context = new NodeContext().memberId(1).members(NodeContext.membersOnFreePorts(1))
-            .dataDirectory(directory).segmentLength(2 << 20).httpEndpoint("localhost").errorHandler(error -> {})
+            .dataDirectory(directory.resolve("data")).securityDirectoryName(files.toString())
+            .segmentLength(2 << 20).httpEndpoint("localhost").errorHandler(error -> {})
             .stateMachine((header, buffer, offset, length, reply) -> {})
             .commandListener((correlationId, outcome, index, token, reply, offset, length) ->
             {

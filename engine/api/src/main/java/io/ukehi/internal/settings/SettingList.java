@@ -1,5 +1,6 @@
 package io.ukehi.internal.settings;
 
+import io.ukehi.internal.os.TypedText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -22,10 +23,16 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Begins the names of a client's settings. All others belong to a node. */
     public static final String CLIENT_PREFIX = PREFIX + "client.";
 
+    /** Makes the benchmarks leave Aeron's lengths at their defaults. */
+    public static final String BENCH_DEFAULTS_PROP_NAME = "ukehi.bench.defaults";
+
+    /** Where the benchmark of the log has its files. */
+    public static final String BENCHMARK_DIR_PROP_NAME = "ukehi.benchmark.dir";
+
     /** Properties of Ukehi's own tools, measurements and tests. They have an effect, but are no settings. */
     private static final Set<String> SWITCHES = Set.of(
-        "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", "ukehi.bench.defaults",
-        "ukehi.benchmark.dir");
+        "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", BENCH_DEFAULTS_PROP_NAME,
+        BENCHMARK_DIR_PROP_NAME);
 
     /** A name that differs from a setting's in more letters than this may be a program's own. */
     private static final int MAX_SLIPS = 2;

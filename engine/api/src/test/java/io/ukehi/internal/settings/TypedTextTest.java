@@ -1,5 +1,6 @@
 package io.ukehi.internal.settings;
 
+import io.ukehi.internal.os.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -32,6 +32,7 @@ final class ImportReader
     /** What our own commands print. A version belongs to the cluster that has given it. */
     private static final Set<String> OWN_FIELDS =
         Set.of("key", "keyBase64", "value", "valueBase64", "ttlMs", "version", "lock");
+    private static final Set<String> FOREIGN_TIME_LIMITS = Set.of("ttl", "pttl", "expireat", "expiration");
     private static final int MAX_NAMED_FIELDS = 20;
     private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
         "commands. If the entries are right as they are, remove that name";
@@ -104,7 +105,9 @@ final class ImportReader
         {
             // Of a text and its Base64, the import takes the Base64.
             final boolean isKnown = OWN_FIELDS.contains(name) && !object.has(name + "Base64");
-            if (!isKnown && !object.isNull(name) && ignoredFields.size() < MAX_NAMED_FIELDS)
+            // A time limit of another store has been refused, unless it says "none" or stands beside "ttlMs".
+            final boolean isEmpty = object.isNull(name) || FOREIGN_TIME_LIMITS.contains(name.toLowerCase(Locale.ROOT));
+            if (!isKnown && !isEmpty && ignoredFields.size() < MAX_NAMED_FIELDS)
             {
                 ignoredFields.putIfAbsent(name, lineCount);
             }
@@ -231,7 +234,7 @@ final class ImportReader
                     object.has("keyBase64") ? null : "is from etcd, which exports keys and values in Base64";
                 case "flags" -> object.has("valueBase64") || !(object.opt(name) instanceof Number) ?
                     null : "is from Consul, which exports values in Base64";
-                case "ttl", "pttl", "expireat", "expiration" ->
+                case final String limit when FOREIGN_TIME_LIMITS.contains(limit) ->
                     object.has("ttlMs") || object.isNull(name) || -1 == object.optLong(name) ||
                         0 == object.optDouble(name) ?
                         null : "is a time limit in an unknown unit, and the import reads only \"ttlMs\"";

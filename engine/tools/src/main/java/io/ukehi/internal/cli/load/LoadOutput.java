@@ -49,7 +49,8 @@ final class LoadOutput
             }
             catch (final IOException ex)
             {
-                throw new IllegalArgumentException("--save: " + FileErrors.explain(ex), ex);
+                throw new IllegalArgumentException("give --save a name in a directory that exists, and to which " +
+                    "you may write: " + FileErrors.explain(ex), ex);
             }
         }
     }

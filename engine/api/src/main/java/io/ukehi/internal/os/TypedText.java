@@ -1,4 +1,4 @@
-package io.ukehi.internal.settings;
+package io.ukehi.internal.os;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
