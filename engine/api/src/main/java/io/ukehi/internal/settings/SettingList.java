@@ -1,6 +1,5 @@
 package io.ukehi.internal.settings;
 
-import io.ukehi.internal.os.TypedText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

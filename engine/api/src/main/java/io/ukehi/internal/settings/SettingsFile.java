@@ -3,6 +3,7 @@ package io.ukehi.internal.settings;
 import io.ukehi.internal.os.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,12 @@ public final class SettingsFile
         final SettingsFile settings = new SettingsFile(file);
         settings.parse(TextFile.read(file).lines().map(String::strip).toList());
         return settings;
+    }
+
+    /** Whether the value of a setting names a file or a directory that is there. */
+    static boolean exists(final String name)
+    {
+        return Files.exists(Path.of(name));
     }
 
     public Properties properties()

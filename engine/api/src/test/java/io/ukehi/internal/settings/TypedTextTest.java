@@ -1,6 +1,5 @@
 package io.ukehi.internal.settings;
 
-import io.ukehi.internal.os.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.ukehi.internal.security;
 
 import io.ukehi.internal.os.TextFile;
-import io.ukehi.internal.os.TypedText;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.ClientIdentity.Role;
 import java.io.IOException;

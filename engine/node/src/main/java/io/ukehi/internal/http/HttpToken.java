@@ -2,7 +2,7 @@ package io.ukehi.internal.http;
 
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.TextFile;
-import io.ukehi.internal.os.TypedText;
+import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

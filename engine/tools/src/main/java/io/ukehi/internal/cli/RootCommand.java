@@ -18,7 +18,7 @@ import io.ukehi.internal.cli.offline.RecoverQuorumCommand;
 import io.ukehi.internal.cli.offline.RestoreCommand;
 import io.ukehi.internal.cli.offline.WalCommand;
 import io.ukehi.internal.os.FileErrors;
-import io.ukehi.internal.os.TypedText;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.kv.KvException;
 import io.ukehi.log.StorageException;
 import io.ukehi.node.ConfigurationException;

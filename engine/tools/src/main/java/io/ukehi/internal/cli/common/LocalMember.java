@@ -2,12 +2,12 @@ package io.ukehi.internal.cli.common;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.http.HttpAddress;
-import io.ukehi.internal.os.TypedText;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SettingList;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.settings.SettingsFile;
+import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
-package io.ukehi.internal.os;
+package io.ukehi.internal.settings;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
@@ -36,12 +34,12 @@ public final class TypedText
      */
     public static String directory(final String text)
     {
-        if (Files.exists(Path.of(text)))
+        if (SettingsFile.exists(text))
         {
             return text;
         }
         final String name = withHome(unquoted(text));
-        if (NOT_LITERAL.matcher(name).find() && !Files.exists(Path.of(name)))
+        if (NOT_LITERAL.matcher(name).find() && !SettingsFile.exists(name))
         {
             throw new IllegalArgumentException(text);
         }
@@ -53,7 +51,7 @@ public final class TypedText
     {
         final String home = System.getProperty("user.home", "");
         // A user without an entry in the list of users has the home "?".
-        return ("~".equals(name) || name.startsWith("~/")) && Path.of(home).isAbsolute() &&
-            !Files.exists(Path.of(name)) ? home + name.substring(1) : name;
+        return ("~".equals(name) || name.startsWith("~/")) && home.length() > 1 &&
+            !SettingsFile.exists(name) ? home + name.substring(1) : name;
     }
 }
