@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ukehi.Await;
 import io.ukehi.Repository;
 import io.ukehi.example.Manual;
+import io.ukehi.internal.security.Authority;
+import io.ukehi.statemachine.ClientIdentity;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +16,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -62,11 +66,14 @@ class MonitoringFilesTest
         return expressions;
     }
 
-    /** What a member serves after a command and an error. */
+    /** What a member with security serves after a command and an error. */
     private static String metrics(final Path directory) throws Exception
     {
+        final Path files = directory.resolve("one");
+        new Authority(directory.resolve("ca")).issue(files, new ClientIdentity("one", ClientIdentity.Role.MEMBER),
+            Instant.now().minus(Authority.CLOCK_SLACK), Instant.now().plus(Duration.ofDays(365)));
         try (TestCluster cluster = new TestCluster(directory, 1).settings(context -> context
-            .httpEndpoint("localhost")
+            .httpEndpoint("localhost").securityDirectoryName(files.toString())
             .commandListener((correlationId, outcome, index, token, reply, offset, length) ->
             {
                 throw new IllegalStateException("a test");

@@ -69,11 +69,13 @@ final class KeyedProgram extends MortalProgram
                 case Settlement.Forgotten forgotten -> onEnded(call, ReplyCode.REJECTED_KEY_FORGOTTEN, 0, 0, null);
             }
         });
-        if (thrown instanceof CommandRejectedException)
+        // A request whose session is turned away has not come to the table of keys.
+        if (thrown instanceof CommandRejectedException rejected && ReplyCode.SESSION_LOST != rejected.code())
         {
-            onEnded(call, ReplyCode.REJECTED_KEYS_FULL, 0, 0, null);
+            onEnded(call, rejected.code(), 0, 0, null);
+            return true;
         }
-        return null == thrown || thrown instanceof CommandRejectedException;
+        return null == thrown;
     }
 
     /** A table that is full must take keys again after their retention. */

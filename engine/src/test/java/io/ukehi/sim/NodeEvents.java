@@ -52,6 +52,7 @@ final class NodeEvents
             act(node, event);
             world.invariants().afterStep(node);
             world.members().check(node);
+            world.users().afterStep(node);
             if (world.hasKeys())
             {
                 world.keys().check(node);

@@ -92,10 +92,6 @@ final class NodeListener extends ClientReplies
         final boolean isProposedHere)
     {
         world.longCommands().onApplied(node, header.index());
-        if (isProposedHere)
-        {
-            world.users().onCommitDelay(node.replica().log().lastClusterTimeNs() - header.clusterTimeNs());
-        }
         if (header.sessionId() > 0)
         {
             final Call call = world.calls().onApplied(node, header, Calls.bytes(reply, offset, length));

@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.replica.Replica;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ final class Users
     private long maintenanceEndNs;
     private long restNs = Station.NEVER;
     private long overloadEndNs;
+    private long leaderAppliedIndex;
     /** Null while there is none. */
     private OtherCluster other;
 
@@ -251,12 +253,22 @@ final class Users
         return world.timeNs() - restNs > RECOVERY_NS;
     }
 
-    /** A leader has applied its own command, and has appended for so long since then. */
-    void onCommitDelay(final long delayNs)
+    /**
+     * Notes how long a leader has appended since the entry of its own that it has just applied. Every kind of entry
+     * counts, because a leader that is behind with the entries of sessions may apply no command for a long time.
+     */
+    void afterStep(final SimNode node)
     {
-        if (delayNs > settings.sessionLimits.timeoutNs() / 2)
+        final Replica replica = node.replica();
+        final long index = replica.appliedIndex();
+        if (node.isLeader() && index != leaderAppliedIndex)
         {
-            onOverload();
+            leaderAppliedIndex = index;
+            final long delayNs = replica.log().lastClusterTimeNs() - replica.appliedClusterTimeNs();
+            if (delayNs > settings.sessionLimits.timeoutNs() / 2 && replica.log().termAt(index) == node.raft().term())
+            {
+                onOverload();
+            }
         }
     }
 
