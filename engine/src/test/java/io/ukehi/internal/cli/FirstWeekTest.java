@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -169,6 +171,26 @@ class FirstWeekTest
         try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(saved)))
         {
             assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
+            assertNull(node.failure());
+        }
+
+        // Damage leaves a hole in the log, and even a member that is alone must be told to go on.
+        try (Stream<Path> files = Files.list(data))
+        {
+            final Path oldest = files.filter(file -> file.getFileName().toString().startsWith("wal-"))
+                .sorted().findFirst().orElseThrow();
+            final byte[] bytes = Files.readAllBytes(oldest);
+            bytes[100_000] ^= 1;
+            Files.write(oldest, bytes);
+        }
+        final Path shortened = directory.resolve("shortened");
+        final String report = Tool.run(0, "wal", "salvage", data.toString(), shortened.toString());
+        assertTrue(report.contains("starts in doubt"), report);
+        assertEquals(Long.MAX_VALUE, WalReader.inspect(shortened).doubt().doubtfulTo());
+        Tool.run(0, "recover-quorum", "--yes", shortened.toString());
+        try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(shortened)))
+        {
+            assertEquals(60_001, Tool.run(0, "get", "large", "-e", endpoints).length());
             assertNull(node.failure());
         }
     }

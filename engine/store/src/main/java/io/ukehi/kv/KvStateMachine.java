@@ -13,7 +13,8 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -67,8 +68,10 @@ public final class KvStateMachine implements StateMachine
     private final KvLockCommands lockCommands = new KvLockCommands(this, locks, command);
     private final KvReads reads = new KvReads(this, command);
     private final KvChanges changes = new KvChanges();
-    private volatile Consumer<byte[]> watchStarter;
-    private long watchStartIndex = -1;
+    // For watches of clients that may only read. No part of the replicated state.
+    private volatile Function<byte[], CompletableFuture<?>> watchStarter;
+    private CompletableFuture<?> watchStart = CompletableFuture.completedFuture(null);
+    private boolean wasWatchRefused;
     private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
     private final KvSnapshot snapshot = new KvSnapshot(this, walk);
     private final KvTransactions transactions = new KvTransactions(this, command);
@@ -359,24 +362,28 @@ public final class KvStateMachine implements StateMachine
     private void onWatch(final CommandHeader header, final Reply reply)
     {
         final boolean isDone = header.rulesVersion() >= WATCH_RULES && changes.begin();
+        wasWatchRefused = !isDone;
         answer(reply, isDone ? KvStatus.OK : KvStatus.MALFORMED, isDone ? header.index() : KvCodec.NO_VERSION);
     }
 
     /** A client that may not send the command asks whether the changes are published. */
     private void onWatchQuery(final long index, final Reply reply)
     {
-        final Consumer<byte[]> submit = watchStarter;
-        // The client asks again and again, and the same index shows that the last command may still be in flight.
-        if (!changes.isKnownToBePublished && null != submit && watchStartIndex != index)
+        final Function<byte[], CompletableFuture<?>> submit = watchStarter;
+        if (changes.isKnownToBePublished || null == submit || wasWatchRefused)
         {
-            watchStartIndex = index;
+            wasWatchRefused = false;
+            answer(reply, changes.isKnownToBePublished ? KvStatus.OK : KvStatus.MALFORMED, index);
+            return;
+        }
+        // The client asks again and again while the command is in flight.
+        if (watchStart.isDone())
+        {
             final ExpandableArrayBuffer watch = new ExpandableArrayBuffer();
             final int length = KvCodec.encodeWatch(watch, 0);
-            submit.accept(Arrays.copyOf(watch.byteArray(), length));
+            watchStart = submit.apply(Arrays.copyOf(watch.byteArray(), length));
         }
-        answer(reply,
-            changes.isKnownToBePublished ? KvStatus.OK : null == submit ? KvStatus.MALFORMED : KvStatus.NOT_FOUND,
-            index);
+        answer(reply, KvStatus.NOT_FOUND, index);
     }
 
     /**
@@ -385,7 +392,7 @@ public final class KvStateMachine implements StateMachine
      *
      * @param submit the {@code submit} of this store's node. It is called on the node's thread, and must not wait.
      */
-    public void startWatchesWith(final Consumer<byte[]> submit)
+    public void startWatchesWith(final Function<byte[], CompletableFuture<?>> submit)
     {
         watchStarter = submit;
     }

@@ -97,7 +97,7 @@ public final class OutputFile
     }
 
     /** Throws if the file cannot be written, so that a long task can fail before it begins. */
-    public static void check(final Path file) throws IOException
+    public static void check(final Path file, final Access access) throws IOException
     {
         if (isStandardOutput(file))
         {
@@ -118,7 +118,9 @@ public final class OutputFile
         {
             throw new IOException(file + " is not open for writing in this process, as after sudo: use - and a pipe");
         }
-        if (!Files.isWritable(directory) && !Files.isWritable(file))
+        final boolean isInPlace = isDescriptor(target) ||
+            Files.exists(target) && (Access.USUAL == access || !Files.isRegularFile(target));
+        if (!Files.isWritable(isInPlace ? target : directory))
         {
             throw new IOException("no permission to write " + file + ": choose another name, or another user");
         }
@@ -132,7 +134,7 @@ public final class OutputFile
 
     public static void write(final Path file, final Access access, final Content content) throws IOException
     {
-        check(file);
+        check(file, access);
         final Path target = targetOf(file);
         if (isStandardOutput(file))
         {
@@ -232,6 +234,10 @@ public final class OutputFile
             name.substring(0, name.offsetByCodePoints(0, Math.min(MAX_STEM_LENGTH, (int)name.codePoints().count()))) +
             "." + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()) + ".part");
         final boolean hasModes = target.getFileSystem().supportedFileAttributeViews().contains("posix");
+        // Read now and checked again, because another user could take the name while the content is written.
+        final PosixFileAttributes before = hasModes && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS) ?
+            Files.readAttributes(target, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS) : null;
+        refuseIfPlanted(target);
         final boolean isHidden = hasModes && Access.USUAL != access;
         final FileAttribute<?>[] mode = !isHidden ? new FileAttribute<?>[0] :
             new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))};
@@ -243,7 +249,7 @@ public final class OutputFile
             content.writeTo(Channels.newOutputStream(channel));
             if (hasModes)
             {
-                setRights(unfinished, target, access);
+                setRights(unfinished, before, access);
             }
             channel.force(true);
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -262,12 +268,12 @@ public final class OutputFile
         }
     }
 
-    private static void setRights(final Path next, final Path earlier, final Access access) throws IOException
+    /** @param before of the file that is replaced; null if there is none. */
+    private static void setRights(final Path next, final PosixFileAttributes before, final Access access)
+        throws IOException
     {
         final PosixFileAttributeView view =
             Files.getFileAttributeView(next, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        final PosixFileAttributes before =
-            Files.exists(earlier) ? Files.readAttributes(earlier, PosixFileAttributes.class) : null;
         try
         {
             if (null != before)

@@ -87,7 +87,7 @@ class OutputFileTest
     {
         final Path circle = Files.createSymbolicLink(directory.resolve("circle"), Path.of("circle"));
         Map.of(directory, "is a directory", directory.resolve("a/b"), "there is no directory", circle, "in a circle")
-            .forEach((file, words) ->
-            assertTrue(assertThrows(IOException.class, () -> OutputFile.check(file)).getMessage().contains(words)));
+            .forEach((file, words) -> assertTrue(assertThrows(IOException.class,
+            () -> OutputFile.check(file, OutputFile.Access.USUAL)).getMessage().contains(words)));
     }
 }

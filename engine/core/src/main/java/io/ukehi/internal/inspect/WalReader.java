@@ -255,7 +255,7 @@ public final class WalReader implements AutoCloseable
     public List<String> segmentsBeforeLog(final long snapshotIndex)
     {
         return !report().hasHole() || SegmentScan.NO_SEQUENCE == brokenSequence ?
-            List.of() : files.before(brokenSequence, newestExpected, () -> snapshotIndex);
+            List.of() : files.before(brokenSequence, tail.index(), newestExpected, () -> snapshotIndex);
     }
 
     /** The report on the whole log. Reads the remaining entries first. */

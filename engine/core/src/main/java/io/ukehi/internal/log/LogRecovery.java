@@ -131,8 +131,8 @@ final class LogRecovery
      */
     private boolean dropSegmentsBeforeLog()
     {
-        final List<String> names = null == broken || !segmentsFile.isKnown() ?
-            List.of() : files.before(broken.sequence(), segmentsFile.newest(), config.snapshotIndex);
+        final List<String> names = null == broken || !segmentsFile.isKnown() || !files.isSynced() ?
+            List.of() : files.before(broken.sequence(), tail.index(), segmentsFile.newest(), config.snapshotIndex);
         if (names.isEmpty())
         {
             return false;
@@ -145,6 +145,8 @@ final class LogRecovery
                 fault.expectedCrc(), fault.foundCrc(), fault.what() + ". " + what + ", so you may move them away"),
                 config.hasPeers);
         }
+        // A longer name needs room, and the disk may be full.
+        SpareSegments.removeAll(storage);
         // The oldest first, as a snapshot removes them.
         final DamagedFiles aside = new DamagedFiles(storage);
         names.forEach(aside::rename);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -212,13 +213,15 @@ public final class SegmentFiles implements AutoCloseable
      * snapshot reaches, so nothing is lost without them.
      *
      * @param broken        sequence of the segment in which the damage is.
+     * @param lastIndex     of the entries before the damage.
      * @param newest        sequence of the newest segment that the member has made; later files are not the log's.
      * @param snapshotIndex of the newest intact snapshot. It is not asked for a log of one segment.
      * @return their names, the oldest first; empty if the damage is in the log itself.
      */
-    public List<String> before(final long broken, final long newest, final LongSupplier snapshotIndex)
+    public List<String> before(
+        final long broken, final long lastIndex, final long newest, final LongSupplier snapshotIndex)
     {
-        final long reached = used > 1 && isSynced ? snapshotIndex.getAsLong() + 1 : 0;
+        final long reached = used > 1 ? snapshotIndex.getAsLong() + 1 : 0;
         for (int i = used - 1; reached > 1 && i > 0 && sequences.get(i) >= broken; i--)
         {
             final long first = scans.get(i) instanceof final NativeSegmentScan scan ? scan.claimedFirstIndex() : 0;
@@ -227,10 +230,20 @@ public final class SegmentFiles implements AutoCloseable
                 // Damage in this very segment counts only if it is that the segment does not continue the one before.
                 final boolean isBefore =
                     sequences.get(i) > broken || RecoveryCase.BROKEN_SEQUENCE == scans.get(i).ending();
-                return isBefore ? files.subList(0, i).stream().map(StorageFile::name).toList() : List.of();
+                return isBefore && lastIndex < reached &&
+                    IntStream.range(0, i).allMatch(at -> endsBefore(at, reached)) ?
+                    files.subList(0, i).stream().map(StorageFile::name).toList() : List.of();
             }
         }
         return List.of();
+    }
+
+    /** Whether neither the header nor a mark of a segment shows an entry from an index on. */
+    private boolean endsBefore(final int segment, final long index)
+    {
+        final SegmentMarks found = marks.get(segment);
+        return (!(scans.get(segment) instanceof final NativeSegmentScan scan) || scan.claimedFirstIndex() <= index) &&
+            (null == found || !found.isMarked() || found.newest().durableIndex() < index);
     }
 
     /** Describes a result of {@link #before} for people. */

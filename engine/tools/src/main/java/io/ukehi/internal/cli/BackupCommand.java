@@ -93,7 +93,7 @@ final class BackupCommand extends ClusterCommand
         {
             throw new IllegalStateException("a backup is no text: name a file, or send the output into a pipe");
         }
-        OutputFile.check(file);
+        OutputFile.check(file, OutputFile.Access.PRIVATE);
         output.makeRoomFor(file);
     }
 

@@ -136,7 +136,7 @@ final class ChaosCommand implements Callable<Integer>
         output.explain();
         if (null != historyFile)
         {
-            OutputFile.check(historyFile);
+            OutputFile.check(historyFile, OutputFile.Access.USUAL);
             output.makeRoomFor(historyFile);
         }
         readKinds();

@@ -45,7 +45,7 @@ final class LoadOutput
         {
             try
             {
-                OutputFile.check(file);
+                OutputFile.check(file, OutputFile.Access.USUAL);
             }
             catch (final IOException ex)
             {

@@ -100,6 +100,7 @@ public final class QuorumRecovery
     {
         final SnapshotStore snapshots = snapshotsOf(directory, owner);
         final LogConfig config = new LogConfig().hasSnapshots(null != newestOf(snapshots))
+            .snapshotIndex(() -> null == newestOf(snapshots) ? 0 : newestOf(snapshots).index())
             .durability(Durability.EVERY).hasPeers(true).bootId(BootId.read()).logId(owner.logId());
         try (HardStateFile hardState = HardStateFile.open(storage);
             SegmentedLog log = SegmentedLog.open(storage, config, SystemNanoClock.INSTANCE))

@@ -11,7 +11,6 @@ import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
-import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.segment.EntryFrame;
@@ -89,8 +88,9 @@ final class WalCopy
      * @param term       in which the copy begins.
      * @param votedFor   in that term, 0 for nobody.
      * @param isVoteLost whether the source had no valid record of term and vote.
+     * @param isInDoubt  whether the member does not vote on the copy until it has caught up.
      */
-    record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost)
+    record Result(WalReport source, long entries, long term, int votedFor, boolean isVoteLost, boolean isInDoubt)
     {
         /** Names and values for {@link Output}. */
         Object[] values()
@@ -104,7 +104,9 @@ final class WalCopy
         {
             return "term " + term + ", vote for " + (0 == votedFor ? "nobody" : votedFor) +
                 (isVoteLost ? ": the source has no intact record of them, so the copy begins in a later term " +
-                "than all known ones" : "");
+                "than all known ones" : "") +
+                (isInDoubt ? "\nThe member starts in doubt. If it is the only voter, first run " +
+                "`ukehi recover-quorum TARGET`" : "");
         }
     }
 
@@ -210,18 +212,14 @@ final class WalCopy
         }
     }
 
-    /** A member that has lost entries must not vote until it has them again. A member that is alone has no choice. */
-    private static void doubtIfShort(
-        final WalReport found, final SnapshotManifest snapshot, final Storage storage, final long term)
+    /**
+     * A member that may have lost entries must not vote until it has them again. A shortened log cannot show that its
+     * member is alone, so only the operator can end the doubt of such a member.
+     */
+    private static boolean isDoubtful(final WalReport found)
     {
-        if ((found.hasHole() || 0 != found.doubt().doubtfulTo()) &&
-            Configuration.decode(snapshot.members()).voters().length > 1)
-        {
-            try (DoubtFile doubt = DoubtFile.open(storage))
-            {
-                doubt.raise(DoubtFile.UNBOUNDED, term, DoubtFile.Reason.DAMAGE);
-            }
-        }
+        return found.hasHole() || 0 != found.doubt().doubtfulTo() ||
+            null != found.mark() && found.mark().isUnsynced() && !found.mark().isClean();
     }
 
     /** A log whose beginning a snapshot has replaced does not start without that snapshot. */
@@ -260,15 +258,25 @@ final class WalCopy
         // With a new id, the segments of the source cannot be mistaken for those of the copy.
         final long logId = ThreadLocalRandom.current().nextLong() | 1;
         final long entries = copyLog(reader, found, storage, logId);
-        if (null != snapshot)
+        final boolean needsSnapshot = null != snapshot && found.firstIndex() > 1;
+        if (needsSnapshot)
         {
             copySnapshot(snapshot);
-            doubtIfShort(found, snapshot, storage, term);
+        }
+        final boolean isInDoubt = needsSnapshot && isDoubtful(found);
+        if (isInDoubt)
+        {
+            try (DoubtFile doubt = DoubtFile.open(storage))
+            {
+                doubt.raise(DoubtFile.UNBOUNDED, term, DoubtFile.Reason.DAMAGE);
+            }
         }
         final IdentityFile.Identity owner = found.identity();
         if (null != owner)
         {
             IdentityFile.create(storage, owner.clusterId(), owner.groupId(), owner.memberId(), logId);
+            // Otherwise the copy would belong to the members that a recovery of the quorum has given up.
+            IdentityFile.incarnation(storage, IdentityFile.incarnation(new ReadOnlyStorage(source)));
         }
         else if (memberId > 0)
         {
@@ -278,7 +286,7 @@ final class WalCopy
         {
             IdentityFile.create(storage, 0, 0, IdentityFile.UNCLAIMED, logId);
         }
-        return new Result(found, entries, term, votedFor, isVoteLost);
+        return new Result(found, entries, term, votedFor, isVoteLost, isInDoubt);
     }
 
     /** If the other members' terms are unknown, this skips as many terms as a node that starts on such a directory. */
