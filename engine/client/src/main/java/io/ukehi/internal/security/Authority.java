@@ -123,6 +123,22 @@ public final class Authority
         return validity;
     }
 
+    /** The subjects of the authorities that a holder trusts now, and that {@link #issue} would take from it. */
+    public List<String> othersTrustedBy(final Path holder)
+    {
+        try
+        {
+            final List<X509Certificate> kept = Pem.certificates(certificate, Credentials.CA_FILE);
+            return Pem.certificates(TextFile.read(holder.resolve(Credentials.CA_FILE)), Credentials.CA_FILE).stream()
+                .filter(other -> !kept.contains(other)).map(other -> Validity.of(other).subject()).toList();
+        }
+        catch (final IOException | GeneralSecurityException ex)
+        {
+            // A holder whose file is missing or damaged trusts nobody.
+            return List.of();
+        }
+    }
+
     /** Writes a new key, its certificate and that of this authority into a directory. The name has no punctuation. */
     public void issue(final Path directory, final ClientIdentity holder, final Instant from, final Instant to)
         throws IOException, GeneralSecurityException

@@ -85,7 +85,11 @@ final class CertificatesCommand implements Callable<Integer>
         for (final ClientIdentity identity : identities)
         {
             final Path target = directory.resolve(identity.name());
+            final List<String> dropped = authority.othersTrustedBy(target);
             authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
+            dropped.forEach(other -> System.err.println("ukehi: " + target.resolve(Credentials.CA_FILE) +
+                " no longer has the CA '" + other + "'. If you are changing the CA, append it again before you copy " +
+                "the files"));
             output.print(target + ": role " + identity.role() + ", valid until " + end,
                 "directory", target.toString(), "role", identity.role().toString(), "validUntil", end.toString(),
                 "isAuthorityNew", authority.isNew());

@@ -1,0 +1,57 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CertificatesCommandTest
+{
+    @TempDir
+    private Path directory;
+
+    private String issue(final int expectedCode, final String authority)
+    {
+        return Tool.run(expectedCode, "certificates", directory.resolve(authority).toString(), "one:member");
+    }
+
+    @Test
+    void shouldTellANewAuthorityFromARenewal()
+    {
+        assertTrue(issue(0, "pki").contains("made a NEW certificate authority"));
+        assertFalse(issue(0, "pki").contains("ukehi:"));
+    }
+
+    @Test
+    void shouldMakeNoNewAuthorityOverItsHolders() throws IOException
+    {
+        issue(0, "pki");
+        final String certificate = Files.readString(directory.resolve("pki/one/tls.crt"));
+        Files.delete(directory.resolve("pki/ca.crt"));
+        Files.delete(directory.resolve("pki/ca.key"));
+
+        assertTrue(issue(1, "pki").contains("put ca.crt and ca.key back"));
+        assertEquals(certificate, Files.readString(directory.resolve("pki/one/tls.crt")));
+    }
+
+    @Test
+    void shouldSayWhichAuthorityAHolderLosesByARenewal() throws IOException
+    {
+        issue(0, "pki");
+        issue(0, "next");
+        final String next = Files.readString(directory.resolve("next/ca.crt"));
+        Files.writeString(directory.resolve("pki/one/ca.crt"), next, StandardOpenOption.APPEND);
+        assertTrue(issue(0, "pki").contains("no longer has the CA 'CN=Ukehi CA "));
+
+        Files.writeString(directory.resolve("pki/ca.crt"), next, StandardOpenOption.APPEND);
+        issue(0, "pki");
+        assertFalse(issue(0, "pki").contains("ukehi:"));
+        assertTrue(Files.readString(directory.resolve("pki/one/ca.crt")).endsWith(next));
+    }
+}
