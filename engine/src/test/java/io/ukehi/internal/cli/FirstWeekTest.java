@@ -174,24 +174,32 @@ class FirstWeekTest
             assertNull(node.failure());
         }
 
-        // Damage leaves a hole in the log, and even a member that is alone must be told to go on.
+        // Damage to an entry or to the header leaves a hole. Even a member that is alone must then be told to go on.
+        for (final int offset : new int[]{100_000, 24})
+        {
+            flipInOldestSegment(data, offset);
+            final Path shortened = directory.resolve("shortened-" + offset);
+            final String report = Tool.run(0, "wal", "salvage", data.toString(), shortened.toString());
+            assertTrue(report.contains("starts in doubt"), report);
+            assertEquals(Long.MAX_VALUE, WalReader.inspect(shortened).doubt().doubtfulTo());
+            Tool.run(0, "recover-quorum", "--alone", "--yes", shortened.toString());
+            try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(shortened)))
+            {
+                assertEquals(60_001, Tool.run(0, "get", "large", "-e", endpoints).length());
+                assertNull(node.failure());
+            }
+        }
+    }
+
+    private static void flipInOldestSegment(final Path data, final int offset) throws IOException
+    {
         try (Stream<Path> files = Files.list(data))
         {
             final Path oldest = files.filter(file -> file.getFileName().toString().startsWith("wal-"))
                 .sorted().findFirst().orElseThrow();
             final byte[] bytes = Files.readAllBytes(oldest);
-            bytes[100_000] ^= 1;
+            bytes[offset] ^= 1;
             Files.write(oldest, bytes);
-        }
-        final Path shortened = directory.resolve("shortened");
-        final String report = Tool.run(0, "wal", "salvage", data.toString(), shortened.toString());
-        assertTrue(report.contains("starts in doubt"), report);
-        assertEquals(Long.MAX_VALUE, WalReader.inspect(shortened).doubt().doubtfulTo());
-        Tool.run(0, "recover-quorum", "--yes", shortened.toString());
-        try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(shortened)))
-        {
-            assertEquals(60_001, Tool.run(0, "get", "large", "-e", endpoints).length());
-            assertNull(node.failure());
         }
     }
 

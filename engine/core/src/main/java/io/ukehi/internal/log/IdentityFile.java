@@ -180,8 +180,17 @@ public final class IdentityFile
     public static void create(
         final Storage storage, final long clusterId, final int groupId, final int memberId, final long logId)
     {
-        final Identity identity = new Identity(clusterId, groupId, memberId, logId);
-        TwoCopyFile.create(storage, FILE_NAME, MAGIC, record -> put(record, identity));
+        create(storage, new Identity(clusterId, groupId, memberId, logId), 0);
+    }
+
+    /** Writes owner and incarnation in one step, so that no crash leaves the directory in another incarnation. */
+    public static void create(final Storage storage, final Identity identity, final long incarnation)
+    {
+        TwoCopyFile.create(storage, FILE_NAME, MAGIC, record ->
+        {
+            put(record, identity);
+            record.putLong(INCARNATION_OFFSET, incarnation, LITTLE_ENDIAN);
+        });
     }
 
     private static void put(final MutableDirectBuffer record, final Identity identity)

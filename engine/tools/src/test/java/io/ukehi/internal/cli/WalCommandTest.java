@@ -1,16 +1,10 @@
 package io.ukehi.internal.cli;
 
-import static io.ukehi.internal.cli.Tool.run;
-import static io.ukehi.internal.log.OlderFixtures.resource;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
+import io.ukehi.internal.log.AddressFile;
+import io.ukehi.internal.log.ClusterFile;
+import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
@@ -36,6 +30,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.ukehi.internal.cli.Tool.run;
+import static io.ukehi.internal.log.OlderFixtures.resource;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code ukehi wal ...} on real directories: native ones, older ones, valid and damaged. */
 class WalCommandTest
@@ -384,7 +387,30 @@ class WalCommandTest
         assertEquals(0, report.mark().commitIndex(), "how much of what precedes damage is committed is not known");
         assertEquals(new HardStateFile.HardState(true, 2, 9, 2), report.hardState());
         assertNotEquals(55, report.identity().logId(), "what was left out cannot be taken for a part of it");
+        assertEquals(DoubtFile.UNBOUNDED, report.doubt().doubtfulTo());
+        assertTrue(text.contains("starts in doubt") && text.contains("add it again"), text);
         startOn(7, 1, 3, saved.size());
+    }
+
+    @Test
+    void shouldKeepWhatTiesADirectoryToItsCluster()
+    {
+        final AddressFile.Content addresses = new AddressFile.Content(5, "3=elsewhere:9000:9001");
+        try (FileStorage storage = FileStorage.open(directory); DoubtFile doubt = DoubtFile.open(storage))
+        {
+            IdentityFile.incarnation(storage, 77);
+            AddressFile.write(storage, addresses);
+            doubt.raise(DoubtFile.UNBOUNDED, 9, DoubtFile.Reason.DAMAGE);
+        }
+        run(0, "wal", "convert", directory.toString(), target.toString());
+
+        assertEquals(DoubtFile.UNBOUNDED, WalReader.inspect(target).doubt().doubtfulTo());
+        try (FileStorage storage = FileStorage.open(target); ClusterFile cluster = ClusterFile.open(storage))
+        {
+            assertEquals(77, IdentityFile.incarnation(storage));
+            assertEquals(addresses, AddressFile.read(storage));
+            assertTrue(cluster.isCopy());
+        }
     }
 
     @Test
@@ -394,6 +420,7 @@ class WalCommandTest
         assertTrue(text.contains("nothing that was durable is left out"), text);
         assertEquals(entries(directory), entries(target));
         assertEquals(LAST_INDEX, WalReader.inspect(target).mark().commitIndex());
+        assertEquals(0, WalReader.inspect(target).doubt().doubtfulTo());
     }
 
     @Test

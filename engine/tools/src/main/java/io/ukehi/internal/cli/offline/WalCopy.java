@@ -4,6 +4,8 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
+import io.ukehi.internal.log.AddressFile;
+import io.ukehi.internal.log.ClusterFile;
 import io.ukehi.internal.log.DoubtFile;
 import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
@@ -106,7 +108,9 @@ final class WalCopy
                 (isVoteLost ? ": the source has no intact record of them, so the copy begins in a later term " +
                 "than all known ones" : "") +
                 (isInDoubt ? "\nThe member starts in doubt. If it is the only voter, first run " +
-                "`ukehi recover-quorum TARGET`" : "");
+                "`ukehi recover-quorum --alone TARGET`" : "") +
+                (null == source.identity() ? "" : "\nThe copy is a new log. If the cluster has other members, this " +
+                "one votes only after you remove it and add it again with `ukehi members`");
         }
     }
 
@@ -218,11 +222,13 @@ final class WalCopy
      */
     private static boolean isDoubtful(final WalReport found)
     {
-        return found.hasHole() || 0 != found.doubt().doubtfulTo() ||
-            null != found.mark() && found.mark().isUnsynced() && !found.mark().isClean();
+        // Only an unsynced log can lose all its marks, and the older formats have none.
+        final boolean mayBeUnsynced = null == found.mark() ? !found.hasOlder() && found.hardState().term() > 0 :
+            found.mark().isUnsynced() && !found.mark().isClean();
+        return found.hasHole() || 0 != found.doubt().doubtfulTo() || mayBeUnsynced;
     }
 
-    /** A log whose beginning a snapshot has replaced does not start without that snapshot. */
+    /** The snapshot has the entries before the log's beginning, and may have some of those after its damage. */
     private void copySnapshot(final SnapshotManifest snapshot)
     {
         final Path from = source.resolve(MemberDirectory.SNAPSHOT_DIRECTORY);
@@ -258,12 +264,11 @@ final class WalCopy
         // With a new id, the segments of the source cannot be mistaken for those of the copy.
         final long logId = ThreadLocalRandom.current().nextLong() | 1;
         final long entries = copyLog(reader, found, storage, logId);
-        final boolean needsSnapshot = null != snapshot && found.firstIndex() > 1;
-        if (needsSnapshot)
+        if (null != snapshot && (found.firstIndex() > 1 || found.hasHole()))
         {
             copySnapshot(snapshot);
         }
-        final boolean isInDoubt = needsSnapshot && isDoubtful(found);
+        final boolean isInDoubt = isDoubtful(found);
         if (isInDoubt)
         {
             try (DoubtFile doubt = DoubtFile.open(storage))
@@ -271,12 +276,9 @@ final class WalCopy
                 doubt.raise(DoubtFile.UNBOUNDED, term, DoubtFile.Reason.DAMAGE);
             }
         }
-        final IdentityFile.Identity owner = found.identity();
-        if (null != owner)
+        if (null != found.identity())
         {
-            IdentityFile.create(storage, owner.clusterId(), owner.groupId(), owner.memberId(), logId);
-            // Otherwise the copy would belong to the members that a recovery of the quorum has given up.
-            IdentityFile.incarnation(storage, IdentityFile.incarnation(new ReadOnlyStorage(source)));
+            copyMember(found.identity(), storage, logId);
         }
         else if (memberId > 0)
         {
@@ -287,6 +289,25 @@ final class WalCopy
             IdentityFile.create(storage, 0, 0, IdentityFile.UNCLAIMED, logId);
         }
         return new Result(found, entries, term, votedFor, isVoteLost, isInDoubt);
+    }
+
+    /** Keeps the directory in its cluster, also after a recovery of the quorum or a move to new addresses. */
+    private void copyMember(final IdentityFile.Identity owner, final Storage storage, final long logId)
+    {
+        final Storage from = new ReadOnlyStorage(source);
+        final AddressFile.Content addresses = AddressFile.read(from);
+        if (null != addresses)
+        {
+            AddressFile.write(storage, addresses);
+        }
+        try (ClusterFile cluster = ClusterFile.open(storage))
+        {
+            // Like every copy, this one may be older than what the other voters remember.
+            cluster.isCopy(true);
+        }
+        IdentityFile.create(
+            storage, new IdentityFile.Identity(owner.clusterId(), owner.groupId(), owner.memberId(), logId),
+            IdentityFile.incarnation(from));
     }
 
     /** If the other members' terms are unknown, this skips as many terms as a node that starts on such a directory. */
