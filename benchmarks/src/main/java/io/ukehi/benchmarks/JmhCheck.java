@@ -1,8 +1,9 @@
 package io.ukehi.benchmarks;
 
+import io.ukehi.internal.settings.SettingsFile;
+import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,7 +89,8 @@ final class JmhCheck implements Callable<Integer>
     /** Exits with the command's exit code. */
     static void main(final String[] args)
     {
-        System.exit(new CommandLine(new JmhCheck()).execute(args));
+        System.exit(new CommandLine(new JmhCheck())
+            .registerConverter(Path.class, text -> Path.of(TypedText.path(text))).execute(args));
     }
 
     /**
@@ -144,9 +146,12 @@ final class JmhCheck implements Callable<Integer>
 
     private Properties stored() throws IOException
     {
+        if (null != baseline)
+        {
+            return SettingsFile.read(baseline).properties();
+        }
         final Properties stored = new Properties();
-        try (InputStream in = null == baseline ?
-            JmhCheck.class.getResourceAsStream(BASELINE) : Files.newInputStream(baseline))
+        try (InputStream in = JmhCheck.class.getResourceAsStream(BASELINE))
         {
             stored.load(in);
         }

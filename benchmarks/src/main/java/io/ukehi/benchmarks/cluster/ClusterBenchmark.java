@@ -5,6 +5,7 @@ import io.ukehi.internal.cli.load.LoadObserver;
 import io.ukehi.internal.cli.load.LoadResult;
 import io.ukehi.internal.cli.load.MachineWatch;
 import io.ukehi.internal.cli.load.WarmUp;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.internal.timing.Stage;
 import io.ukehi.log.Durability;
 import io.ukehi.node.LaunchException;
@@ -172,6 +173,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         Drivers.setProperties(0 == args.length || !commandLine.getSubcommands().containsKey(args[0]));
         System.exit(commandLine
             .setCaseInsensitiveEnumValuesAllowed(true)
+            .registerConverter(Path.class, text -> Path.of(TypedText.path(text)))
             .setExecutionExceptionHandler((exception, command, parsed) ->
             {
                 // Its message says what to do, for example about a port that another process uses.

@@ -14,6 +14,7 @@ import io.aeron.cluster.codecs.SnapshotMarkerDecoder;
 import io.aeron.cluster.codecs.TimerDecoder;
 import io.aeron.cluster.service.ClusterClock;
 import io.ukehi.internal.backup.BackupFile;
+import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.replica.FirstSnapshot;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.snapshot.BackupSource;
@@ -129,8 +130,7 @@ public final class ClusterImport
         final boolean mayDiscardLog) throws IOException
     {
         Settings.checkJvm();
-        final Path parent = backup.toAbsolutePath().getParent();
-        final Path scratch = Files.createTempDirectory(parent.toRealPath(), "ukehi-import");
+        final Path scratch = Files.createTempDirectory(OutputFile.scratchParentFor(backup), "ukehi-import");
         try
         {
             final ClusterImport source = new ClusterImport(clusterDirectory, archiveDirectory, scratch);

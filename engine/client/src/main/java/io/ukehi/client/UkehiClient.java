@@ -138,7 +138,8 @@ public final class UkehiClient implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage(), ex);
+            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage() +
+                ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
         }
         core.pushes.absence(() -> Explanations.noLeader(core));
         calls = new WaitingCalls(core, ctx);

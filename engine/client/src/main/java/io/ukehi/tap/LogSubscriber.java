@@ -88,7 +88,8 @@ public final class LogSubscriber implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage(), ex);
+            throw new UkehiClientException("no media driver to talk to: " + ex.getMessage() +
+                ". Check the settings ukehi.client.embedded.driver and ukehi.client.aeron.dir", ex);
         }
     }
 

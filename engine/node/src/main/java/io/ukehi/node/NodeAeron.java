@@ -121,7 +121,7 @@ final class NodeAeron implements PeerLink, PeerLinkListener
         catch (final RuntimeException ex)
         {
             throw new NetworkException("cannot listen for clients on " + frontendConfig.ingressChannel
-                .replaceFirst(".*=", "") + ": " + ex.getMessage(), ex);
+                .replaceFirst(".*=", "") + ": " + ex.getMessage() + NetworkException.LISTEN_REMEDY, ex);
         }
     }
 
@@ -140,7 +140,8 @@ final class NodeAeron implements PeerLink, PeerLinkListener
             {
                 throw new NetworkException("cannot listen for peers on " +
                     peersContext.endpoint().address() + ": " + (null == ownChannelError ?
-                    "the media driver does not answer" : ownChannelError.getMessage()), ownChannelError);
+                    "the media driver does not answer" :
+                    ownChannelError.getMessage() + NetworkException.LISTEN_REMEDY), ownChannelError);
             }
             LockSupport.parkNanos(LISTEN_POLL_NS);
         }

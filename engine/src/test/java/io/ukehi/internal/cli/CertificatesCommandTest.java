@@ -41,6 +41,33 @@ class CertificatesCommandTest
     }
 
     @Test
+    void shouldExplainTheKeyOfAnotherAuthority() throws IOException
+    {
+        issue(0, "pki");
+        issue(0, "next");
+        Files.writeString(directory.resolve("pki/ca.key"), Files.readString(directory.resolve("next/ca.key")));
+
+        assertTrue(issue(1, "pki").startsWith("ukehi: " + directory.resolve("pki/ca.key") + " is not the EC key"));
+    }
+
+    @Test
+    void shouldSayThatARenewalChangesTheRole()
+    {
+        issue(0, "pki");
+
+        assertTrue(Tool.run(0, "certificates", directory.resolve("pki").toString(), "one:read")
+            .contains("one had another role than read"));
+    }
+
+    @Test
+    void shouldTakeADirectoryInQuotes()
+    {
+        Tool.run(0, "certificates", "\"" + directory.resolve("pki") + "\"", "one:member");
+
+        assertTrue(Files.exists(directory.resolve("pki/one/tls.key")));
+    }
+
+    @Test
     void shouldSayWhichAuthorityAHolderLosesByARenewal() throws IOException
     {
         issue(0, "pki");

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
 /** Java's messages about files often hold only the file's name. This class adds the cause. */
@@ -21,6 +22,7 @@ public final class FileErrors
             case final AccessDeniedException denied -> "no permission to read or write " + denied.getFile();
             case final FileAlreadyExistsException taken ->
                 taken.getFile() + " is in the way: remove it, or choose another name";
+            case final NotDirectoryException plain -> plain.getFile() + " is no directory";
             default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         };
     }

@@ -126,6 +126,16 @@ public final class OutputFile
         }
     }
 
+    /** Where to prepare a large file's content: on the disk that gets the file, if one does. */
+    public static Path scratchParentFor(final Path file) throws IOException
+    {
+        check(file, Access.PRIVATE);
+        final Path target = targetOf(file);
+        final boolean isStream =
+            isStandardOutput(file) || isDescriptor(target) || Files.exists(target) && !Files.isRegularFile(target);
+        return isStream ? Path.of(System.getProperty("java.io.tmpdir")) : target.getParent().toRealPath();
+    }
+
     /** Writes a text in UTF-8. */
     public static void write(final Path file, final Access access, final String text) throws IOException
     {

@@ -34,11 +34,7 @@ public final class TypedText
      */
     public static String directory(final String text)
     {
-        if (SettingsFile.exists(text))
-        {
-            return text;
-        }
-        final String name = withHome(unquoted(text));
+        final String name = path(text);
         if (NOT_LITERAL.matcher(name).find() && !SettingsFile.exists(name))
         {
             throw new IllegalArgumentException(text);
@@ -46,8 +42,14 @@ public final class TypedText
         return name;
     }
 
+    /** The file or directory that a text means: without quotes, and with the home, unless one has that very name. */
+    public static String path(final String text)
+    {
+        return SettingsFile.exists(text) ? text : withHome(unquoted(text));
+    }
+
     /** Expands a leading {@code ~/}, unless a file has that very name. A shell does not in {@code --option=~/x}. */
-    public static String withHome(final String name)
+    private static String withHome(final String name)
     {
         final String home = System.getProperty("user.home", "");
         // A user without an entry in the list of users has the home "?".

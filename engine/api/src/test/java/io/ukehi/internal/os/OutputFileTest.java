@@ -83,6 +83,16 @@ class OutputFileTest
     }
 
     @Test
+    void shouldPrepareAStreamInTheTemporaryDirectory() throws IOException
+    {
+        for (final String name : new String[]{"-", "/dev/stdout", "/dev/null"})
+        {
+            assertEquals(Path.of(System.getProperty("java.io.tmpdir")), OutputFile.scratchParentFor(Path.of(name)));
+        }
+        assertEquals(directory.toRealPath(), OutputFile.scratchParentFor(directory.resolve("backup")));
+    }
+
+    @Test
     void shouldSayWhyANameCannotBeWritten() throws IOException
     {
         final Path circle = Files.createSymbolicLink(directory.resolve("circle"), Path.of("circle"));

@@ -106,7 +106,7 @@ public final class DriverSecurity implements AutoCloseable
         catch (final IOException ex)
         {
             throw new NetworkException("cannot listen for key exchanges at " + address.getHostString() + ":" +
-                address.getPort() + " (TCP): " + ex.getMessage(), ex);
+                address.getPort() + " (TCP): " + ex.getMessage() + NetworkException.LISTEN_REMEDY, ex);
         }
     }
 

@@ -153,7 +153,8 @@ final class EmbeddedDriver implements AutoCloseable
         }
         catch (final Exception ex)
         {
-            throw new NetworkException("cannot launch a media driver in " + takenName + ": " + ex.getMessage(), ex);
+            throw new NetworkException("cannot launch a media driver in " + takenName + " (ukehi.aeron.dir): " +
+                ex.getMessage(), ex);
         }
     }
 

@@ -145,7 +145,8 @@ public final class NodeDriver implements AutoCloseable
         }
         catch (final Exception ex)
         {
-            throw new NetworkException("cannot use the media driver in " + directoryName + ": " + ex.getMessage(), ex);
+            throw new NetworkException("cannot use the media driver in " + directoryName + " (ukehi.aeron.dir): " +
+                ex.getMessage(), ex);
         }
         conductor = new SteadyInvoker(aeron.conductorAgentInvoker(), this::onClientError, () -> {});
         onConnected.accept(aeron);

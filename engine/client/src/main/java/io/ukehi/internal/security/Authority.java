@@ -139,6 +139,22 @@ public final class Authority
         }
     }
 
+    /** Whether a holder has a certificate that gives it another role. */
+    public static boolean hasOtherRole(final Path holder, final ClientIdentity.Role role)
+    {
+        try
+        {
+            final String text = TextFile.read(holder.resolve(Credentials.CERTIFICATE_FILE));
+            return !Credentials.attributes(Pem.certificates(text, Credentials.CERTIFICATE_FILE).getFirst(), "OU")
+                .contains(Credentials.ROLE_PREFIX + role);
+        }
+        catch (final IOException | GeneralSecurityException ex)
+        {
+            // A missing or damaged certificate gives no role.
+            return false;
+        }
+    }
+
     /** Writes a new key, its certificate and that of this authority into a directory. The name has no punctuation. */
     public void issue(final Path directory, final ClientIdentity holder, final Instant from, final Instant to)
         throws IOException, GeneralSecurityException

@@ -373,7 +373,7 @@ public final class Credentials
         return names.isEmpty() ? "" : names.getFirst();
     }
 
-    private static List<String> attributes(final X509Certificate certificate, final String type)
+    static List<String> attributes(final X509Certificate certificate, final String type)
     {
         return ATTRIBUTE.matcher(certificate.getSubjectX500Principal().getName()).results()
             .filter(match -> type.equals(match.group(1)))

@@ -1,5 +1,6 @@
 package io.ukehi.internal.storage;
 
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
@@ -61,7 +62,7 @@ public final class FileStorage implements Storage
         {
             CloseHelper.quietClose(lock);
             throw new StorageException("cannot use " + directory + " as data directory: " +
-                (ex instanceof AccessDeniedException ? ex.getMessage() + ": " + DENIED : ex), ex);
+                (ex instanceof AccessDeniedException ? ex.getMessage() + ": " + DENIED : FileErrors.explain(ex)), ex);
         }
     }
 
@@ -119,7 +120,7 @@ public final class FileStorage implements Storage
         }
         catch (final IOException ex)
         {
-            throw new StorageException("cannot list " + directory + ": " + ex, ex);
+            throw failure("list", directory, ex);
         }
     }
 
@@ -270,7 +271,7 @@ public final class FileStorage implements Storage
             // Its message is only the name of the file.
             return new StorageException("cannot " + operation + " " + path + ": " + DENIED, cause);
         }
-        final String message = "cannot " + operation + " " + path + ": " + cause.getMessage();
+        final String message = "cannot " + operation + " " + path + ": " + FileErrors.explain(cause);
         return isFull(path, String.valueOf(cause.getMessage())) ?
             new StorageFullException(message, cause) : new StorageException(message, cause);
     }

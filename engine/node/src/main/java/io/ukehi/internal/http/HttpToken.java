@@ -76,6 +76,6 @@ public final class HttpToken
     private static Path fileOf(final String setting)
     {
         final String text = TypedText.unquoted(setting);
-        return text.startsWith("@") ? Path.of(TypedText.withHome(TypedText.unquoted(text.substring(1)))) : null;
+        return text.startsWith("@") ? Path.of(TypedText.path(text.substring(1))) : null;
     }
 }

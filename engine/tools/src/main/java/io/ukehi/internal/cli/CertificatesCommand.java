@@ -85,6 +85,11 @@ final class CertificatesCommand implements Callable<Integer>
         for (final ClientIdentity identity : identities)
         {
             final Path target = directory.resolve(identity.name());
+            if (Authority.hasOtherRole(target, identity.role()))
+            {
+                System.err.println("ukehi: " + identity.name() + " had another role than " + identity.role() +
+                    ". If this is to be a renewal, run the command again with the earlier role");
+            }
             final List<String> dropped = authority.othersTrustedBy(target);
             authority.issue(target, identity, now.minus(Authority.CLOCK_SLACK), end);
             dropped.forEach(other -> System.err.println("ukehi: " + target.resolve(Credentials.CA_FILE) +

@@ -81,7 +81,8 @@ final class Exposure
         }
         catch (final IOException ex)
         {
-            return Finding.problem(what, ex.getMessage() + ": the member needs this port for the key exchange");
+            return Finding.problem(what, ex.getMessage() + ": the member needs this port for the key exchange, so " +
+                "stop the process that uses it");
         }
     }
 }

@@ -25,6 +25,7 @@ import io.ukehi.node.ConfigurationException;
 import io.ukehi.node.LaunchException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,7 @@ final class RootCommand
         // "@team" is a value here, not the name of a file with arguments.
         commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.registerConverter(Path.class, text -> Path.of(TypedText.withHome(text)));
+        commandLine.registerConverter(Path.class, text -> Path.of(TypedText.path(text)));
         commandLine.registerConverter(int.class, RootCommand::wholeNumber);
         commandLine.registerConverter(Integer.class, RootCommand::wholeNumber);
         final CommandLine.IParameterExceptionHandler usage = commandLine.getParameterExceptionHandler();
@@ -192,6 +193,7 @@ final class RootCommand
         final boolean isExplained = failure instanceof UkehiClientException || failure instanceof KvException ||
             failure instanceof StorageException || failure instanceof ConfigurationException ||
             failure instanceof LaunchException || failure instanceof IOException ||
+            failure instanceof GeneralSecurityException ||
             // The message explains the wrong input, or why it cannot be done at this moment.
             failure instanceof IllegalArgumentException || failure instanceof IllegalStateException;
         if (!isExplained || null == failure.getMessage())

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.common;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.http.HttpAddress;
+import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.security.Credentials;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.SettingList;
@@ -40,7 +41,11 @@ public final class LocalMember
     {
         for (final Path file : files)
         {
-            SettingsFile.read(file).properties().forEach(
+            final SettingsFile settings = SettingsFile.read(file);
+            final List<String> problems = new ArrayList<>();
+            settings.locate(problems, environment);
+            problems.forEach(problem -> System.err.println("ukehi: ignores " + problem));
+            settings.properties().forEach(
                 (name, value) -> values.put(Settings.environmentName(name.toString()), value.toString()));
         }
         values.putAll(environment);
@@ -55,8 +60,7 @@ public final class LocalMember
         {
             if (!Strings.isEmpty(named))
             {
-                return new LocalMember(
-                    System.getenv(), List.of(Path.of(TypedText.withHome(TypedText.unquoted(named)))));
+                return new LocalMember(System.getenv(), List.of(Path.of(TypedText.path(named))));
             }
             final Map<String, String> environment = variables(VARIABLES);
             environment.putAll(System.getenv());
@@ -64,7 +68,8 @@ public final class LocalMember
         }
         catch (final IOException ex)
         {
-            throw new IllegalStateException("cannot read the settings of this machine's member: " + ex, ex);
+            throw new IllegalStateException("cannot read the settings of this machine's member: " +
+                FileErrors.explain(ex) + ". Name a readable file in UKEHI_CONFIG", ex);
         }
     }
 

@@ -4,6 +4,7 @@ import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.http.Json;
 import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.OutputFile;
+import io.ukehi.internal.settings.TypedText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -31,7 +32,7 @@ final class LoadOutput
     void prepare()
     {
         output.explain();
-        name = null != name ? name.replaceFirst("(?i)\\.(json|svg)$", "") : "load-" +
+        name = null != name ? TypedText.path(name).replaceFirst("(?i)\\.(json|svg)$", "") : "load-" +
             LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-")) + ProcessHandle.current().pid();
         if ("-".equals(name))
         {
