@@ -103,10 +103,20 @@ public abstract class ClientReplies implements ReplicaListener
         frontend.get().hold(clientId, correlationId, consistency, buffer, offset, length);
     }
 
+    /**
+     * While a new leader applies the entries of earlier terms, a client may already have a later session. It would take
+     * news of an earlier one for the end of that session, and trust a read that its commands can still follow. Clients
+     * repeat their requests, and the leader its notices, so nothing is lost by waiting.
+     */
+    private boolean knowsLatestSessions()
+    {
+        return replica().gate().isDeciding();
+    }
+
     @Override
     public void onSessionOpened(final long clientId, final SessionState session)
     {
-        if (Role.LEADER == role)
+        if (knowsLatestSessions())
         {
             if (null == session)
             {
@@ -123,7 +133,7 @@ public abstract class ClientReplies implements ReplicaListener
     @Override
     public void onSessionClosed(final SessionState session, final boolean isExpired)
     {
-        if (Role.LEADER == role && isExpired)
+        if (knowsLatestSessions() && isExpired)
         {
             frontend.get().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
         }
@@ -132,7 +142,7 @@ public abstract class ClientReplies implements ReplicaListener
     @Override
     public void onShutOut(final SessionState session)
     {
-        if (Role.LEADER == role)
+        if (knowsLatestSessions())
         {
             // Index and token tell the client which replies and messages it can still fetch.
             frontend.get().reply(session.clientId(), 0, ReplyCode.SESSION_LOST, session.lastSequence() + 1,
@@ -152,7 +162,7 @@ public abstract class ClientReplies implements ReplicaListener
     @Override
     public void onClaimed(final long clientId, final ClaimResult result, final SenderState sender)
     {
-        if (Role.LEADER == role)
+        if (knowsLatestSessions())
         {
             frontend.get().senderOpened(clientId, SenderAnswer.of(result, sender, replica().appliedIndex()));
         }
@@ -161,7 +171,7 @@ public abstract class ClientReplies implements ReplicaListener
     @Override
     public void onOvertaken(final SessionState session)
     {
-        if (Role.LEADER == role)
+        if (knowsLatestSessions())
         {
             frontend.get().reject(session.clientId(), 0, ReplyCode.SESSION_LOST);
         }
