@@ -60,6 +60,12 @@ class CertificatesCommandTest
     }
 
     @Test
+    void shouldNoticeThatTheDirectoryIsForgotten()
+    {
+        assertTrue(issue(2, "host1:member").contains("name the directory of the CA before"));
+    }
+
+    @Test
     void shouldTakeADirectoryInQuotes()
     {
         Tool.run(0, "certificates", "\"" + directory.resolve("pki") + "\"", "one:member");

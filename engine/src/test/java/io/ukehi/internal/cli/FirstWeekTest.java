@@ -143,10 +143,12 @@ class FirstWeekTest
             .stateMachine(new KvStateMachine());
         final Path first = data.resolve("wal-00000000.seg");
         final byte[] earlier;
+        final byte[] earlierVote;
         try (UkehiNode node = UkehiNode.launch(settings.get());
             UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true).endpoints(endpoints)))
         {
             earlier = Files.readAllBytes(first);
+            earlierVote = Files.readAllBytes(data.resolve("hard-state"));
             for (int i = 0; node.isLeader() && (i < 100 || Files.exists(data.resolve("wal-00000001.seg"))); i++)
             {
                 new KvClient(client).put("large", "x".repeat(60_000));
@@ -164,6 +166,9 @@ class FirstWeekTest
         try (UkehiNode node = UkehiNode.launch(settings.get().errorHandler(errors::add)))
         {
             assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
+            final long applied = node.counter(NodeCounters.Kind.APPLIED_INDEX);
+            node.takeSnapshot();
+            Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= applied);
             assertNull(node.failure());
         }
         assertTrue(errors.getFirst().getMessage().contains(advice) && Files.notExists(first), errors::toString);
@@ -182,13 +187,25 @@ class FirstWeekTest
             final String report = Tool.run(0, "wal", "salvage", data.toString(), shortened.toString());
             assertTrue(report.contains("starts in doubt"), report);
             assertEquals(Long.MAX_VALUE, WalReader.inspect(shortened).doubt().doubtfulTo());
-            Tool.run(0, "recover-quorum", "--alone", "--yes", shortened.toString());
+            Tool.run(0, "recover-quorum", "--yes", shortened.toString());
             try (UkehiNode node = UkehiNode.launch(settings.get().dataDirectory(shortened)))
             {
                 assertEquals(60_001, Tool.run(0, "get", "large", "-e", endpoints).length());
                 assertNull(node.failure());
             }
         }
+
+        Files.write(data.resolve("hard-state"), earlierVote);
+        assertTrue(Tool.run(1, "wal", "salvage", data.toString(), directory.resolve("mixed").toString())
+            .contains("files from different times"));
+    }
+
+    @Test
+    void shouldSayWhatIsWrongWithTheFileOfABackup() throws IOException
+    {
+        assertTrue(Tool.run(2, "backup", directory + "/missing/", "-e", endpoints).contains("name a file in it"));
+        final Path packed = Files.write(directory.resolve("backup.gz"), new byte[]{0x1f, (byte)0x8b, 8, 0});
+        assertTrue(Tool.run(1, "backup", "--check", packed.toString()).contains("unpack it with gunzip"));
     }
 
     private static void flipInOldestSegment(final Path data, final int offset) throws IOException

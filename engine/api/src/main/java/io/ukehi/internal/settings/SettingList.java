@@ -140,7 +140,7 @@ public final class SettingList implements Iterable<Setting<?>>
     /** See {@link TypedText#directory}. */
     public Setting<String> directory(final String property, final String fallback)
     {
-        return text(property, fallback, "a path without variables or a comment", TypedText::directory);
+        return text(property, fallback, "a plain path, without variables or a comment", TypedText::directory);
     }
 
     private Setting<String> text(

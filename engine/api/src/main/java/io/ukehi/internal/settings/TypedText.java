@@ -12,9 +12,15 @@ public final class TypedText
     private static final Pattern QUOTED =
         Pattern.compile("\"(.*)\"|'(.*)'|[\u201c\u201e](.*)[\u201d\u201c]|\u2018(.*)\u2019");
 
-    /** A quote at only one end, a byte order mark, a variable, a comment after the value, or another user's home. */
-    private static final Pattern NOT_LITERAL =
-        Pattern.compile("^[\"'~\uFEFF]|[\"']$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#");
+    /** Blanks of any kind at either end, such as the no-break space that is pasted from a web page. */
+    private static final Pattern PADDING = Pattern.compile("^[\\h\u200B]+|[\\h\u200B]+$");
+
+    /**
+     * A quote at only one end, a byte order mark, a second equals sign, a URL, a placeholder, a variable, a semicolon
+     * or a comment after the value, or another user's home.
+     */
+    private static final Pattern NOT_LITERAL = Pattern.compile(
+        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#");
 
     private TypedText()
     {
@@ -45,7 +51,7 @@ public final class TypedText
     /** The file or directory that a text means: without quotes, and with the home, unless one has that very name. */
     public static String path(final String text)
     {
-        return SettingsFile.exists(text) ? text : withHome(unquoted(text));
+        return SettingsFile.exists(text) ? text : withHome(unquoted(PADDING.matcher(text).replaceAll("")));
     }
 
     /** Expands a leading {@code ~/}, unless a file has that very name. A shell does not in {@code --option=~/x}. */

@@ -16,7 +16,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 class TypedTextTest
 {
     @ParameterizedTest
-    @ValueSource(strings = {"/srv/my data", "\"/srv/my data\"", "'/srv/my data'", "\u201c/srv/my data\u201d"})
+    @ValueSource(strings = {"/srv/my data", "\"/srv/my data\"", "'/srv/my data'", "\u201c/srv/my data\u201d",
+        "\u00a0/srv/my data\u200b"})
     void shouldReadADirectoryWithOrWithoutQuotes(final String typed)
     {
         final SettingList list = new SettingList();
@@ -42,7 +43,8 @@ class TypedTextTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$HOME/data", "/srv/${NAME}", "%APPDATA%/data", "/srv/data # new disk", "\"/srv", "~bob/x"})
+    @ValueSource(strings = {"$HOME/data", "/srv/${NAME}", "%APPDATA%/data", "/srv/data # new disk", "\"/srv", "~bob/x",
+        "=/srv/data", "file:///srv/data", "</srv/data>", "/srv/data;"})
     void shouldRefuseWhatOnlyAShellUnderstands(final String typed)
     {
         assertThrows(IllegalArgumentException.class, () -> TypedText.directory(typed));

@@ -217,8 +217,10 @@ public final class Credentials
             throw new CertificateException("the line '" + line + "' of " + ROLES_FILE +
                 " must be a name and one of none, read, write, admin, member");
         }
+        // Our messages show a holder by its subject, so people write that too.
+        final String name = TypedText.unquoted(parts[0]).replaceFirst("^(?:OU=[^,]*, ?)?CN ?= ?([^,]+).*", "$1");
         rules.add(new Rule(Pattern.compile(
-            Arrays.stream(TypedText.unquoted(parts[0]).split("\\*", -1)).map(Pattern::quote)
+            Arrays.stream(name.split("\\*", -1)).map(Pattern::quote)
                 .collect(Collectors.joining(".*")),
             Pattern.DOTALL), role));
     }

@@ -9,4 +9,11 @@ public final class SecurityWarning extends RuntimeException
     {
         super(message, null, false, false);
     }
+
+    /** Error handlers print this text, in which the name of an internal class would only distract. */
+    @Override
+    public String toString()
+    {
+        return getMessage();
+    }
 }

@@ -132,6 +132,11 @@ class ForeignCertificatesTest
         final Path roles = directory.resolve("roles");
         Files.writeString(roles, "# f\u00fcr alle\n\"one\" read", StandardCharsets.ISO_8859_1);
         assertRefused("has the role read");
+        for (final String subject : new String[]{"CN=one", "'CN=one, OU=ukehi-member'", "OU=ukehi-member,CN=one"})
+        {
+            Files.writeString(roles, subject + " none");
+            assertRefused("is refused by the file roles");
+        }
         Files.writeString(roles, "m\u00fcller none", StandardCharsets.ISO_8859_1);
         assertRefused("of roles is not in UTF-8");
     }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.GZIPInputStream;
 
 /**
  * The file of a backup. For one group, the file holds exactly what its member sends ({@link BackupSource}). For several
@@ -99,6 +100,10 @@ public final class BackupFile
             new PushbackInputStream(OutputFile.isDash(file) ? System.in : Files.newInputStream(file), HEAD_LENGTH))
         {
             final byte[] head = in.readNBytes(HEAD_LENGTH);
+            if (head.length > 1 && GZIPInputStream.GZIP_MAGIC == (head[0] & 0xFF | (head[1] & 0xFF) << Byte.SIZE))
+            {
+                throw new SnapshotException(file + " is compressed: unpack it with gunzip first");
+            }
             final int count = HEAD_LENGTH == head.length ? head[HEAD_LENGTH - Integer.BYTES] : 0;
             final boolean hasGroups = count > 1 && Arrays.equals(head, head(count));
             in.unread(hasGroups ? new byte[0] : head);

@@ -84,7 +84,13 @@ public final class AddressFile
      */
     public static Content read(final Storage storage)
     {
-        if (!TwoCopyFile.existsIn(storage, FILE_NAME))
+        return TwoCopyFile.existsIn(storage, FILE_NAME) ? inspect(storage) : null;
+    }
+
+    /** As {@link #read}, but leaves the rest of an unfinished write in the directory. */
+    public static Content inspect(final Storage storage)
+    {
+        if (!storage.exists(FILE_NAME))
         {
             return null;
         }

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -64,6 +66,27 @@ public final class FileStorage implements Storage
             throw new StorageException("cannot use " + directory + " as data directory: " +
                 (ex instanceof AccessDeniedException ? ex.getMessage() + ": " + DENIED : FileErrors.explain(ex)), ex);
         }
+    }
+
+    /** As {@link #open}, for a copy of data. A directory that this creates is closed to other users. */
+    public static FileStorage openHidden(final Path directory)
+    {
+        final boolean isNew = Files.notExists(directory);
+        final FileStorage storage = open(directory);
+        try
+        {
+            if (isNew)
+            {
+                final Set<PosixFilePermission> rights = Files.getPosixFilePermissions(directory);
+                rights.removeIf(right -> right.name().startsWith("OTHERS"));
+                Files.setPosixFilePermissions(directory, rights);
+            }
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            // Some file systems have no modes.
+        }
+        return storage;
     }
 
     /** The files of a directory are lost if its own name is not durable. */

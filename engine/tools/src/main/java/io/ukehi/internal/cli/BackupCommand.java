@@ -9,6 +9,7 @@ import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
+import io.ukehi.internal.settings.TypedText;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.node.NodeContext;
 import io.ukehi.raft.MemberState;
@@ -27,8 +28,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.Strings;
 import org.json.JSONObject;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code ukehi backup FILE}: stores the cluster's state at one index, while the cluster goes on serving commands. */
 @Command(
@@ -62,9 +65,23 @@ final class BackupCommand extends ClusterCommand
         description = "Sends the token and the data unencrypted, also if the members or this client have security.")
     private boolean isPlain;
 
-    @Parameters(index = "0", paramLabel = "FILE",
+    @Parameters(index = "0", paramLabel = "FILE", converter = FileName.class,
         description = "The backup, or - for the standard output. An earlier file is replaced.")
     private Path file;
+
+    /** A path forgets its last slash, so a missing directory would become a file. */
+    static final class FileName implements ITypeConverter<Path>
+    {
+        @Override
+        public Path convert(final String text)
+        {
+            if (text.endsWith("/"))
+            {
+                throw new TypeConversionException("'" + text + "' is a directory: name a file in it");
+            }
+            return Path.of(TypedText.path(text));
+        }
+    }
 
     @Override
     public Integer call() throws IOException

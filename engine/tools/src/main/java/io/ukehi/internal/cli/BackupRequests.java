@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -28,6 +29,11 @@ final class BackupRequests
     BackupRequests(
         final HttpStatus.Answer member, final String token, final String securityDirectory, final boolean isPlain)
     {
+        if (!StandardCharsets.US_ASCII.newEncoder().canEncode(token))
+        {
+            throw new IllegalStateException("the token has characters outside ASCII, which HTTP cannot carry: give " +
+                "the members another one, such as the output of `openssl rand -hex 16`");
+        }
         this.member = member;
         this.token = token;
         final boolean mayBePlain = isPlain || isOnThisMachine(member);
@@ -98,8 +104,8 @@ final class BackupRequests
         {
             throw new IOException("member " + member.status().nodeId() + " sends no " + (null == tls ? "backup: " +
                 TlsFailures.reasonOf(ex) : "encrypted backup: " + TlsFailures.reasonOf(ex) + ". For that it needs " +
-                "security, a release after 0.3.0, and HTTP at its client port; its log may say more. Or run this " +
-                "command on its machine, or add --plain"), ex);
+                "security, the CA of this command's certificate in its ca.crt, a release after 0.3.0, and HTTP at " +
+                "its client port; its log may say more. Or run this command on its machine, or add --plain"), ex);
         }
     }
 }

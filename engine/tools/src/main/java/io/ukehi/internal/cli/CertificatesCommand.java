@@ -56,6 +56,8 @@ final class CertificatesCommand implements Callable<Integer>
     public Integer call() throws IOException, GeneralSecurityException
     {
         require(days >= 1 && days <= MAX_DAYS, "--days must be 1 to " + MAX_DAYS);
+        require(Files.exists(directory) || !directory.toString().matches("(?i).*:(member|admin|write|read)"),
+            "name the directory of the CA before '" + directory + "'");
         final List<ClientIdentity> identities = new ArrayList<>();
         for (final String holder : holders)
         {

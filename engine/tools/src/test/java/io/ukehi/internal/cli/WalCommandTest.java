@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -393,7 +394,7 @@ class WalCommandTest
     }
 
     @Test
-    void shouldKeepWhatTiesADirectoryToItsCluster()
+    void shouldKeepWhatTiesADirectoryToItsCluster() throws IOException
     {
         final AddressFile.Content addresses = new AddressFile.Content(5, "3=elsewhere:9000:9001");
         try (FileStorage storage = FileStorage.open(directory); DoubtFile doubt = DoubtFile.open(storage))
@@ -402,8 +403,10 @@ class WalCommandTest
             AddressFile.write(storage, addresses);
             doubt.raise(DoubtFile.UNBOUNDED, 9, DoubtFile.Reason.DAMAGE);
         }
+        Files.createFile(directory.resolve("addresses.new"));
         run(0, "wal", "convert", directory.toString(), target.toString());
 
+        assertFalse(Files.getPosixFilePermissions(target).contains(PosixFilePermission.OTHERS_EXECUTE));
         assertEquals(DoubtFile.UNBOUNDED, WalReader.inspect(target).doubt().doubtfulTo());
         try (FileStorage storage = FileStorage.open(target); ClusterFile cluster = ClusterFile.open(storage))
         {
@@ -411,6 +414,12 @@ class WalCommandTest
             assertEquals(addresses, AddressFile.read(storage));
             assertTrue(cluster.isCopy());
         }
+
+        flip("addresses", 20);
+        flip("addresses", 532);
+        final Path newDisk = Files.createDirectories(root.resolve("disk/lost+found")).getParent();
+        run(0, "wal", "salvage", directory.toString(), newDisk.toString());
+        assertEquals(entries(directory), entries(newDisk));
     }
 
     @Test

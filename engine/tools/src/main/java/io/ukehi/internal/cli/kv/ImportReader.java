@@ -35,7 +35,9 @@ final class ImportReader
     private static final Set<String> FOREIGN_TIME_LIMITS = Set.of("ttl", "pttl", "expireat", "expiration");
     private static final int MAX_NAMED_FIELDS = 20;
     private static final String CONVERT = ". Convert the file with jq: see \"Import\" in the manual's page of " +
-        "commands. If the entries are right as they are, remove that name";
+        "commands";
+    private static final String CONVERT_OR_REMOVE =
+        CONVERT + ". If the entries are right as they are, remove that name";
 
     /** An object of the input. Its time to live is 0 if it does not expire. */
     record Entry(long line, byte[] key, byte[] value, long ttlNs)
@@ -204,7 +206,8 @@ final class ImportReader
         {
             if (null != database && !database.equals(number))
             {
-                throw new JSONException("it is from another database of Redis, whose keys may be the same" + CONVERT);
+                throw new JSONException("it is from another database of Redis, whose keys may be the same" +
+                    CONVERT_OR_REMOVE);
             }
             database = number;
         }
@@ -242,7 +245,7 @@ final class ImportReader
             };
             if (null != cause)
             {
-                throw new JSONException("\"" + name + "\" " + cause + CONVERT);
+                throw new JSONException("\"" + name + "\" " + cause + CONVERT_OR_REMOVE);
             }
         }
     }

@@ -123,7 +123,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
             return;
         }
         // First, so that after a crash the member refuses to start without the remaining groups.
-        try (FileStorage storage = FileStorage.open(directory))
+        try (FileStorage storage = FileStorage.openHidden(directory))
         {
             IdentityFile.claim(storage, groups.getFirst().manifest().clusterId(), IdentityFile.ofGroups(groups.size()),
                 memberId, ThreadLocalRandom.current().nextLong() | 1);
@@ -142,7 +142,7 @@ public record ClusterRestore(List<BackupFile.Part> groups, Configuration configu
         final Configuration members = configuration.withIdentity(identity)
             .succeeding(Configuration.decode(backup.manifest().members()));
         final SnapshotManifest manifest = backup.manifest().withMembers(members.toBytes());
-        try (FileStorage storage = FileStorage.open(directory);
+        try (FileStorage storage = FileStorage.openHidden(directory);
             FileStorage snapshots = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY));
             MemberDirectory member = MemberDirectory.open(
                 storage, manifest.clusterId(), manifest.groupId(), memberId,

@@ -108,9 +108,10 @@ final class WalCopy
                 (isVoteLost ? ": the source has no intact record of them, so the copy begins in a later term " +
                 "than all known ones" : "") +
                 (isInDoubt ? "\nThe member starts in doubt. If it is the only voter, first run " +
-                "`ukehi recover-quorum --alone TARGET`" : "") +
+                "`ukehi recover-quorum TARGET`" : "") +
                 (null == source.identity() ? "" : "\nThe copy is a new log. If the cluster has other members, this " +
-                "one votes only after you remove it and add it again with `ukehi members`");
+                "one votes only after you remove it and add it again with `ukehi members`. So copy one member at a " +
+                "time. If no leader remains, see \"Salvage\" in the manual");
         }
     }
 
@@ -143,12 +144,14 @@ final class WalCopy
         final WalReport found = WalReader.inspect(source);
         final SnapshotManifest snapshot = StartRehearsal.snapshotOf(source, found);
         refuseSegmentsBeforeLog(found, snapshot);
+        refuseMixedTimes(found, snapshot);
         checkSource(found, mayLeaveOut);
-        try (FileStorage storage = FileStorage.open(target))
+        try (FileStorage storage = FileStorage.openHidden(target))
         {
             for (final String name : storage.list())
             {
-                if (!FileStorage.LOCK_FILE.equals(name))
+                // The top directory of a new disk is not quite empty.
+                if (!FileStorage.LOCK_FILE.equals(name) && !"lost+found".equals(name))
                 {
                     throw new StorageException(target + " holds \"" + name + "\" already. " + WHERE_TO);
                 }
@@ -195,6 +198,18 @@ final class WalCopy
         {
             throw new StorageException("term and vote of " + source + " are lost, so that the member might vote " +
                 "twice. Name the highest term that any member has seen, as `ukehi status` prints it: --term-seen TERM");
+        }
+    }
+
+    /** A member stores each term before it has an entry of that term, so such a copy would not start. */
+    private void refuseMixedTimes(final WalReport found, final SnapshotManifest snapshot)
+    {
+        if (null != snapshot && found.hardState().validCopies() > 0 && snapshot.term() > found.hardState().term())
+        {
+            throw new StorageException(source + " has files from different times: its snapshot is of term " +
+                snapshot.term() + ", and its vote of term " + found.hardState().term() + ". Copy the directory " +
+                "again into an empty one, or start the member with an empty directory if the other members have a " +
+                "leader");
         }
     }
 
@@ -264,7 +279,7 @@ final class WalCopy
         // With a new id, the segments of the source cannot be mistaken for those of the copy.
         final long logId = ThreadLocalRandom.current().nextLong() | 1;
         final long entries = copyLog(reader, found, storage, logId);
-        if (null != snapshot && (found.firstIndex() > 1 || found.hasHole()))
+        if (null != snapshot && (found.firstIndex() > 1 || found.hasHole() || snapshot.index() > found.lastIndex()))
         {
             copySnapshot(snapshot);
         }
@@ -295,11 +310,7 @@ final class WalCopy
     private void copyMember(final IdentityFile.Identity owner, final Storage storage, final long logId)
     {
         final Storage from = new ReadOnlyStorage(source);
-        final AddressFile.Content addresses = AddressFile.read(from);
-        if (null != addresses)
-        {
-            AddressFile.write(storage, addresses);
-        }
+        copyAddresses(from, storage);
         try (ClusterFile cluster = ClusterFile.open(storage))
         {
             // Like every copy, this one may be older than what the other voters remember.
@@ -308,6 +319,25 @@ final class WalCopy
         IdentityFile.create(
             storage, new IdentityFile.Identity(owner.clusterId(), owner.groupId(), owner.memberId(), logId),
             IdentityFile.incarnation(from));
+    }
+
+    private static void copyAddresses(final Storage from, final Storage storage)
+    {
+        final AddressFile.Content addresses;
+        try
+        {
+            addresses = AddressFile.inspect(from);
+        }
+        catch (final StorageException ex)
+        {
+            System.err.println("ukehi: the copy lacks the members' new addresses, because their file is damaged. Run " +
+                "`ukehi members readdress` on the copy");
+            return;
+        }
+        if (null != addresses)
+        {
+            AddressFile.write(storage, addresses);
+        }
     }
 
     /** If the other members' terms are unknown, this skips as many terms as a node that starts on such a directory. */
