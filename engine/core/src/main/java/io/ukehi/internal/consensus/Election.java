@@ -51,7 +51,8 @@ final class Election
         resetTimer();
         // Before its restart this node may have answered a leader whose lease still runs.
         promiseNs = state.nowNs();
-        if (state.membership.isAlone())
+        // The promise binds its own vote too: that leader may have been making this node the only voter.
+        if (state.membership.isAlone() && !isPromised())
         {
             deadlineNs = state.listening.timeNs();
         }

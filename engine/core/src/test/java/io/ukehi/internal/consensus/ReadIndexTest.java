@@ -373,6 +373,16 @@ class ReadIndexTest
     }
 
     @Test
+    void shouldNotElectItselfForATimeoutWhenItHasJustStartedAsTheOnlyVoter()
+    {
+        final SoloRaft alone = new SoloRaft(1);
+        alone.config.isReadLease = true;
+        alone.holding(1).start().cycle().pass(SoloRaft.TIMEOUT_MIN_NS - MS);
+        assertEquals(Role.FOLLOWER, alone.raft.role(), "the leader that has removed itself may still have a lease");
+        assertEquals(Role.LEADER, alone.timeOut().raft.role());
+    }
+
+    @Test
     void shouldNotLetAMemberInDoubtConfirmARound()
     {
         leading();
