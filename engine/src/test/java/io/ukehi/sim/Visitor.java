@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.raft.ReadConsistency;
 import java.time.Duration;
@@ -36,7 +37,13 @@ final class Visitor extends User
         {
             final int[] members = IntStream.concat(
                 Arrays.stream(world.users().members().voters()), IntStream.of(OLD_SITE)).toArray();
-            client = UkehiClient.open(context(members, namesNewSite));
+            final ClientContext context = context(members, namesNewSite);
+            if (namesNewSite)
+            {
+                // To keep its leader, a distant client needs two round trips, as the manual says.
+                context.keepAliveTimeoutNs(context.keepAliveTimeoutNs() + 4 * host.distanceNs(1));
+            }
+            client = UkehiClient.open(context);
         }
         client.poll(null);
         final long result = client.offerQuery(
