@@ -102,8 +102,9 @@ public final class SessionGate
     /**
      * Opens a session for a client, which may repeat the request.
      *
-     * @return {@link #DONE} if the client already has a session, for which the listener was called; the index of the
-     *         entry that will open or renew one; {@link Refusal#SESSION_LIMIT}; or as {@link Replica#propose}.
+     * @return {@link #DONE} if the client already has a session, for which the listener is called unless that session
+     *         must expire; the index of the entry that will open or renew one; {@link Refusal#SESSION_LIMIT}; or as
+     *         {@link Replica#propose}.
      */
     public long open(final long clientId)
     {
@@ -159,7 +160,8 @@ public final class SessionGate
         }
         if (null != existing && isHoarding(existing))
         {
-            return Refusal.SESSION_LIMIT.code;
+            // To the client, a refusal would mean that its session is gone. It asks again until that is true.
+            return DONE;
         }
         // A session that has long been silent could expire with the client's next command. An entry renews or ends it.
         final long index = proposeOpen(clientId, identity, claim, null == existing);

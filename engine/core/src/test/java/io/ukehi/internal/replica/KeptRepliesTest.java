@@ -174,8 +174,8 @@ class KeptRepliesTest
         assertEquals(9, replica.sessions().count(), "no session ends before its timeout");
         for (int i = 0; i < 3 * TIMEOUT_MS / 100 && null != session(1); i++)
         {
-            // It cannot renew its session by asking for it.
-            replica.gate().open(1);
+            // It cannot renew its session by asking for it. A refusal would tell it that the session is gone.
+            assertEquals(SessionGate.DONE, replica.gate().open(1));
             pass(100);
         }
         assertNull(session(1));

@@ -106,7 +106,7 @@ public abstract class ClientReplies implements ReplicaListener
     /**
      * While a new leader applies the entries of earlier terms, a client may already have a later session. It would take
      * news of an earlier one for the end of that session, and trust a read that its commands can still follow. Clients
-     * repeat their requests, and the leader its notices, so nothing is lost by waiting.
+     * repeat their requests. One whose session has expired learns that with its next command.
      */
     private boolean knowsLatestSessions()
     {

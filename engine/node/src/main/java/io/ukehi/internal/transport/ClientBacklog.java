@@ -96,6 +96,16 @@ final class ClientBacklog
         }
     }
 
+    /**
+     * Drops what waits to be said about the client's session. The notice of an end names no session, so after later
+     * news or under a later leader the client could take it for the end of its next one.
+     */
+    void forgetSessionNews()
+    {
+        sessionOpened = null;
+        refusal = null != refusal && 0 == refusal.sequence ? null : refusal;
+    }
+
     /** Keeps a query. If there is no memory even for that, the client is told to ask again. */
     void hold(
         final long correlationId,

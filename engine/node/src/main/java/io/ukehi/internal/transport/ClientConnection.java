@@ -68,8 +68,7 @@ final class ClientConnection
 
     void onLeader()
     {
-        // The pending answer to a Connect contains the same.
-        outbox.owe(outbox.owes(ClientOutbox.CONNECT_REPLY) ? 0 : ClientOutbox.REDIRECT);
+        outbox.onLeader();
     }
 
     /**

@@ -246,7 +246,16 @@ final class ClientOutbox
     /** @param message encodes a SessionOpened, and returns its length. */
     void sessionOpened(final ToIntFunction<ClientMessageEncoder> message)
     {
+        backlog.forgetSessionNews();
         backlog.sessionOpened = send(message) ? null : message;
+    }
+
+    /** The leader or the term has changed. */
+    void onLeader()
+    {
+        backlog.forgetSessionNews();
+        // The pending answer to a Connect contains the same.
+        owe(owes(CONNECT_REPLY) ? 0 : REDIRECT);
     }
 
     /** Sends the kept replies of a range of commands, as soon as there is room. */
@@ -311,9 +320,9 @@ final class ClientOutbox
     private int sendBacklog(final ClientHandler handler)
     {
         final long before = sender.offerCount();
-        if (null != backlog.sessionOpened)
+        if (null != backlog.sessionOpened && send(backlog.sessionOpened))
         {
-            sessionOpened(backlog.sessionOpened);
+            backlog.sessionOpened = null;
         }
         if (null != backlog.adminReply)
         {

@@ -129,6 +129,35 @@ class ClientFrontendTest extends FrontendTest
         assertEquals(3, probe.replyMessageCount);
     }
 
+    /** The notice names no session, so the client would take it for the end of session 77. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDropAWaitingNoticeOfASessionsEndAfterLaterNews(final boolean isNewTerm)
+    {
+        harness.frontend.onLeader(3, NODE_ID, true, false);
+        final ClientProbe probe = harness.connected(5, true);
+        // Everything waits behind the answer to a Connect.
+        probe.connect(1);
+        harness.isStill = true;
+        harness.await(() -> harness.frontend.poll(harness.handler, 1) > 0);
+        harness.frontend.reject(5, 0, ReplyCode.SESSION_LOST);
+        if (isNewTerm)
+        {
+            harness.frontend.onLeader(5, NODE_ID, true, false);
+        }
+        else
+        {
+            harness.frontend.sessionOpened(5, 77, 10, ConnectCode.OK, 0);
+        }
+
+        harness.isStill = false;
+        harness.await(() -> !probe.heard.isEmpty());
+        reply(probe, 1, bytes(3));
+        harness.await(() -> probe.replyCount > 0);
+        assertEquals(List.of("reply 1 COMMITTED index 10 token 100 leader 2"),
+            probe.heard.stream().filter(text -> text.startsWith("reply ")).toList());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldCarryCommandsAndRepliesOfAnyLength(final boolean isIpc)
