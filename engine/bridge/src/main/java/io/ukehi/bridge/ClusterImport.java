@@ -130,7 +130,7 @@ public final class ClusterImport
         final boolean mayDiscardLog) throws IOException
     {
         Settings.checkJvm();
-        final Path scratch = Files.createTempDirectory(OutputFile.scratchParentFor(backup), "ukehi-import");
+        final Path scratch = OutputFile.createScratchFor(backup, "ukehi-import");
         try
         {
             final ClusterImport source = new ClusterImport(clusterDirectory, archiveDirectory, scratch);

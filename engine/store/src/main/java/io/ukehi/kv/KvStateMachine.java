@@ -13,7 +13,7 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -69,8 +69,8 @@ public final class KvStateMachine implements StateMachine
     private final KvReads reads = new KvReads(this, command);
     private final KvChanges changes = new KvChanges();
     // For watches of clients that may only read. No part of the replicated state.
-    private volatile Function<byte[], CompletableFuture<?>> watchStarter;
-    private CompletableFuture<?> watchStart = CompletableFuture.completedFuture(null);
+    private volatile Function<byte[], Future<?>> watchStarter;
+    private Future<?> watchStart;
     private boolean wasWatchRefused;
     private final SnapshotWalk walk = new SnapshotWalk(arena, tree);
     private final KvSnapshot snapshot = new KvSnapshot(this, walk);
@@ -369,7 +369,7 @@ public final class KvStateMachine implements StateMachine
     /** A client that may not send the command asks whether the changes are published. */
     private void onWatchQuery(final long index, final Reply reply)
     {
-        final Function<byte[], CompletableFuture<?>> submit = watchStarter;
+        final Function<byte[], Future<?>> submit = watchStarter;
         if (changes.isKnownToBePublished || null == submit || wasWatchRefused)
         {
             wasWatchRefused = false;
@@ -377,7 +377,7 @@ public final class KvStateMachine implements StateMachine
             return;
         }
         // The client asks again and again while the command is in flight.
-        if (watchStart.isDone())
+        if (null == watchStart || watchStart.isDone())
         {
             final ExpandableArrayBuffer watch = new ExpandableArrayBuffer();
             final int length = KvCodec.encodeWatch(watch, 0);
@@ -392,7 +392,7 @@ public final class KvStateMachine implements StateMachine
      *
      * @param submit the {@code submit} of this store's node. It is called on the node's thread, and must not wait.
      */
-    public void startWatchesWith(final Function<byte[], CompletableFuture<?>> submit)
+    public void startWatchesWith(final Function<byte[], Future<?>> submit)
     {
         watchStarter = submit;
     }

@@ -126,14 +126,15 @@ public final class OutputFile
         }
     }
 
-    /** Where to prepare a large file's content: on the disk that gets the file, if one does. */
-    public static Path scratchParentFor(final Path file) throws IOException
+    /** Makes a directory in which to prepare a large file's content: on the disk that gets the file, if one does. */
+    public static Path createScratchFor(final Path file, final String prefix) throws IOException
     {
         check(file, Access.PRIVATE);
         final Path target = targetOf(file);
         final boolean isStream =
             isStandardOutput(file) || isDescriptor(target) || Files.exists(target) && !Files.isRegularFile(target);
-        return isStream ? Path.of(System.getProperty("java.io.tmpdir")) : target.getParent().toRealPath();
+        return isStream ?
+            Files.createTempDirectory(prefix) : Files.createTempDirectory(target.getParent().toRealPath(), prefix);
     }
 
     /** Writes a text in UTF-8. */

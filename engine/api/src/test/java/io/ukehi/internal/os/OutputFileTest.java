@@ -87,9 +87,11 @@ class OutputFileTest
     {
         for (final String name : new String[]{"-", "/dev/stdout", "/dev/null"})
         {
-            assertEquals(Path.of(System.getProperty("java.io.tmpdir")), OutputFile.scratchParentFor(Path.of(name)));
+            final Path scratch = OutputFile.createScratchFor(Path.of(name), "scratch");
+            Files.delete(scratch);
+            assertEquals(Path.of(System.getProperty("java.io.tmpdir")), scratch.getParent());
         }
-        assertEquals(directory.toRealPath(), OutputFile.scratchParentFor(directory.resolve("backup")));
+        assertEquals(directory.toRealPath(), OutputFile.createScratchFor(directory.resolve("backup"), "s").getParent());
     }
 
     @Test
