@@ -29,7 +29,10 @@ import java.security.GeneralSecurityException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -42,6 +45,9 @@ final class RootCommand
 {
     /** These subcommands describe the other commands. */
     private static final Set<String> DESCRIBING = Set.of("help", "generate-completion");
+    /** Causes can form a circle. */
+    private static final int MAX_CAUSES = 16;
+
     /** In the order of the help. */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
@@ -135,7 +141,28 @@ final class RootCommand
             commandLine.usage(System.out);
             return 2;
         }
-        return commandLine.execute(args);
+        try
+        {
+            return commandLine.execute(args);
+        }
+        catch (final LinkageError error)
+        {
+            if (!reportMissingClass(error, commandLine))
+            {
+                throw error;
+            }
+            return commandLine.getCommandSpec().exitCodeOnExecutionException();
+        }
+    }
+
+    /** Returns whether a class that was not found has caused the failure. Commands load classes that users name. */
+    private static boolean reportMissingClass(final Throwable failure, final CommandLine commandLine)
+    {
+        final Optional<Throwable> missing = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(MAX_CAUSES).filter(ClassNotFoundException.class::isInstance).findFirst();
+        missing.ifPresent(cause -> commandLine.getErr().println("ukehi: the class " + cause.getMessage() +
+            " was not found. Check its full name, and add its jar or directory to UKEHI_CLASSPATH"));
+        return missing.isPresent();
     }
 
     /** Picocli's own message speaks of an "int". */
@@ -190,6 +217,10 @@ final class RootCommand
         final Exception failure, final CommandLine commandLine, final CommandLine.ParseResult ignored)
         throws Exception
     {
+        if (reportMissingClass(failure, commandLine))
+        {
+            return commandLine.getCommandSpec().exitCodeOnExecutionException();
+        }
         final boolean isExplained = failure instanceof UkehiClientException || failure instanceof KvException ||
             failure instanceof StorageException || failure instanceof ConfigurationException ||
             failure instanceof LaunchException || failure instanceof IOException ||

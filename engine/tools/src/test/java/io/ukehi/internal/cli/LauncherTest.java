@@ -46,6 +46,7 @@ class LauncherTest
                 // Refused where the JVM knows ASCII alone.
                 java.nio.file.Path.of("gr\\u00f6\\u00dfe");
                 System.out.println("started " + String.join(" ", args));
+                System.out.println("classes " + System.getProperty("java.class.path") + ";");
                 System.in.read();
                 new Late();
             }
@@ -186,9 +187,11 @@ class LauncherTest
         Files.move(jar, Files.createDirectory(installed.resolve("lib")).resolve(jar.getFileName()));
         Files.delete(tree.resolve("ukehi"));
         Files.createSymbolicLink(tree.resolve("ukehi"), installed.resolve("bin/ukehi"));
-        final Map<String, String> environment = Map.of("JAVA_HOME", JDK, "UKEHI_JAVA_OPTS", "-Xshare:auto");
+        final Map<String, String> environment =
+            Map.of("JAVA_HOME", JDK, "UKEHI_JAVA_OPTS", "-Xshare:auto", "UKEHI_CLASSPATH", "own classes");
         assertEnds(launch(environment));
         assertTrue(Files.readString(output).contains("started a  b @c"), Files.readString(output));
+        assertTrue(Files.readString(output).contains(".jar:own classes;"), Files.readString(output));
         try (Stream<Path> files = Files.list(installed))
         {
             assertEquals(2, files.count(), "nothing is built or copied");
@@ -198,6 +201,27 @@ class LauncherTest
         assertTrue(benchmark.waitFor(60, TimeUnit.SECONDS));
         assertEquals(2, benchmark.exitValue());
         assertTrue(Files.readString(output).contains("needs the source tree"), Files.readString(output));
+    }
+
+    /** They come last, so that a jar with another Aeron in it does not replace the launcher's. */
+    @ParameterizedTest
+    @CsvSource({
+        "UKEHI_CLASSPATH, OWN/*",
+        "UKEHI_CLASSPATH, OWN/a.jar:OWN/b.jar",
+        "UKEHI_JAVA_OPTS, -Xmx64m -cp OWN/* -Dother=1",
+        "UKEHI_JAVA_OPTS, --class-path=OWN/a.jar:OWN/b.jar",
+        "JDK_JAVA_OPTIONS, -classpath OWN/a.jar:OWN/b.jar"})
+    void shouldAddTheUsersClassesAfterItsOwn(final String variable, final String value) throws Exception
+    {
+        final Path own = Files.createDirectory(tree.resolve("own"));
+        Files.copy(jar, own.resolve("a.jar"));
+        Files.copy(jar, own.resolve("b.jar"));
+
+        assertEnds(launch(
+            Map.of("UKEHI_NO_BUILD", "1", "JAVA_HOME", JDK, variable, value.replace("OWN", own.toString()))));
+
+        final String said = Files.readString(output);
+        assertTrue(said.matches("(?s).*ukehi-engine-1.jar.*(:[^:]*/own/[ab].jar){2};.*"), said);
     }
 
     /** As cron and systemd start it. Whether this machine has a JDK where the launcher looks is not known. */
