@@ -83,6 +83,7 @@ public final class AsyncClient implements AutoCloseable
     {
         this.core = core;
         this.ctx = ctx;
+        thread.setDaemon(thread.isDaemon() || ctx.isDaemon);
         maxCount = ctx.maxOutstanding();
         timeoutNs = ctx.messageTimeoutNs();
         errors = null == ctx.errorHandler() ? Throwable::printStackTrace : ctx.errorHandler();

@@ -57,6 +57,7 @@ public final class ClientContext
         ContextAccess.ports = (ctx, ports) -> ((ClientContext)ctx).ports = ports;
         ContextAccess.hasIdleStrategy = ctx -> ((ClientContext)ctx).hasIdleStrategy();
         ContextAccess.copy = ctx -> ((ClientContext)ctx).copy();
+        ContextAccess.makeDaemon = ctx -> ((ClientContext)ctx).isDaemon = true;
     }
 
     /** Each constant of a setting adds itself to this list. */
@@ -458,6 +459,8 @@ public final class ClientContext
     private boolean needsOwnDriver;
     private boolean tellsEndpointCount = true;
     private String sender;
+    /** If false, the thread of an {@link AsyncClient} is a daemon only if the thread that opens it is one. */
+    boolean isDaemon;
 
     /** Reads settings from system properties and the environment. */
     public ClientContext()
@@ -647,6 +650,7 @@ public final class ClientContext
         copy.idleStrategy = hasIdleStrategy() ? idleStrategy : copy.idleStrategy;
         copy.tellsEndpointCount = tellsEndpointCount;
         copy.sender = sender;
+        copy.isDaemon = isDaemon;
         return copy;
     }
 

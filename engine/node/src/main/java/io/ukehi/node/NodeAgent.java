@@ -63,6 +63,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     final NodeReplica member;
     private final ReplicaEvents events;
     private final NodeEvents nodeEvents;
+    private final KeepAlive keepAlive;
     private final EmbeddedCommands.Proposer commandProposer = this::proposeCommand;
     private final CycleTimes times = new CycleTimes();
     /** Short tasks of other threads. */
@@ -109,6 +110,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         this.onBusy = onBusy;
         events = member.events;
         nodeEvents = parts.events;
+        keepAlive = parts.keepAlive;
         replica = member.replica;
         admin = member.admin;
         driver = parts.driver;
@@ -476,6 +478,10 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.set(NodeCounters.Kind.ERROR_COUNT, errors.count());
         closePart(counters::close);
         nodeEvents.onStopped(counters.get(NodeCounters.Kind.TERM), failure);
+        if (null != failure)
+        {
+            keepAlive.release();
+        }
     }
 
     private void closePart(final Runnable part)

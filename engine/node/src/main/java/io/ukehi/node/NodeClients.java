@@ -24,6 +24,7 @@ final class NodeClients implements AutoCloseable
 
     private final NodeContext context;
     private final Supplier<String> members;
+    private final KeepAlive keepAlive;
     private final ErrorHandler errors;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<AsyncClient> clients = new ArrayList<>();
@@ -34,8 +35,10 @@ final class NodeClients implements AutoCloseable
      * @param members where clients reach the members that the node knows.
      * @param errors  of the node, for a client without an error handler of its own.
      */
-    NodeClients(final NodeContext context, final Supplier<String> members, final ErrorHandler errors)
+    NodeClients(
+        final NodeContext context, final Supplier<String> members, final KeepAlive keepAlive, final ErrorHandler errors)
     {
+        this.keepAlive = keepAlive;
         this.errors = errors;
         this.context = context;
         this.members = members;
@@ -65,6 +68,10 @@ final class NodeClients implements AutoCloseable
             {
                 throw new IllegalStateException("the node is closed");
             }
+            if (!Thread.currentThread().isDaemon())
+            {
+                keepAlive.hold();
+            }
             clients.removeIf(AsyncClient::isClosed);
             clients.add(AsyncClient.open(connected((ClientContext)ContextAccess.copy.apply(settings))));
             return clients.getLast();
@@ -78,6 +85,8 @@ final class NodeClients implements AutoCloseable
     /** Also overrides what properties and the environment say for other clients of the process. */
     private ClientContext connected(final ClientContext settings)
     {
+        // Otherwise the client would keep the process alive after its node has failed.
+        ContextAccess.makeDaemon.accept(settings);
         if (!ContextAccess.hasIdleStrategy.test(settings))
         {
             settings.idleStrategy(new IdleByAge());

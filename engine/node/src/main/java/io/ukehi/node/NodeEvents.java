@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
@@ -241,6 +242,15 @@ final class NodeEvents
         {
             tell(EventThread.Kind.FAILURE, listener -> listener.onFailure(failure));
         }
+    }
+
+    /** Waits until the logger and the listeners have handled the events up to now, or this is closed. */
+    void awaitAll(final long timeoutNs)
+    {
+        final CountDownLatch handled = new CountDownLatch(recipients.size() + 1);
+        recipients.forEach(recipient -> recipient.thread.post(EventThread.Kind.LINE, handled::countDown));
+        logThread.post(EventThread.Kind.LINE, handled::countDown);
+        Waiting.until(() -> isClosed || 0 == handled.getCount(), System.nanoTime() + timeoutNs);
     }
 
     boolean isListenerThread()

@@ -72,6 +72,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     final EmbeddedCommands commands;
     final EmbeddedRequests requests;
     final NodeClients clients;
+    final KeepAlive keepAlive;
+    /** Whether the node keeps the process alive from its launch on, as a media driver with threads would. */
+    private final boolean isHolding;
     final NodeDriver driver;
     final NodeAeron aeron;
     final NodeStorage storage;
@@ -117,7 +120,9 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE, context.commandQueueLength(),
             context.maxCommandLength(), context.commandListener(), errors);
         this.requests = new EmbeddedRequests(commands.sessionId());
-        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints, errors);
+        this.keepAlive = new KeepAlive(context.threadName() + "-alive", () -> events.awaitAll(CALLBACK_TIMEOUT_NS));
+        this.isHolding = !Thread.currentThread().isDaemon() && DriverMode.EXTERNAL != context.driverMode();
+        this.clients = new NodeClients(context, () -> agent.member.links.clientEndpoints, keepAlive, errors);
         this.shutdown = new Shutdown("member " + context.memberId(), this, clock, CALLBACK_TIMEOUT_NS);
         events.start();
     }
@@ -154,6 +159,10 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
             agent = new NodeAgent(this, new NodeReplica(context, this), context.threadName(),
                 layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);
             aeron.awaitListening();
+            if (isHolding)
+            {
+                keepAlive.hold();
+            }
             start();
         }
         catch (final Throwable thrown)
@@ -314,10 +323,23 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     {
         shutdown.close();
         events.close(isForListener);
+        keepAlive.awaitEnd();
     }
 
     @Override
     public void release()
+    {
+        try
+        {
+            releaseParts();
+        }
+        finally
+        {
+            keepAlive.release();
+        }
+    }
+
+    private void releaseParts()
     {
         // First, so that their calls in flight can end and their sessions are closed.
         CloseHelper.close(errors, clients);

@@ -80,7 +80,7 @@ public final class ClientDriver implements AutoCloseable
         final MediaDriver.Context context = new MediaDriver.Context()
             .aeronDirectoryName(null == directory ? directoryName : directory.name())
             .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN);
-        threads = new DriverThreads(Thread::new);
+        threads = new DriverThreads(false);
         driver = new EmbeddedDriver(context, directory, !hasOtherSockets,
             new DriverSockets(hasOtherSockets ? null : driverSleeper).securedBy(security), threads);
         final Aeron.Context client = EmbeddedDriver.clientContext(driver.directoryName(), threads);

@@ -2,8 +2,8 @@ package io.ukehi.internal.aeron;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
+import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
@@ -19,7 +19,7 @@ final class DriverThreads
     /** How long a thread sleeps between two looks for the driver's answer. */
     private static final long ANSWER_POLL_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    private final ThreadFactory factory;
+    private final boolean isOfNode;
     /** Sends and receives for the latest driver; null if it has no thread. */
     private volatile Thread thread;
     private volatile Throwable failure;
@@ -27,23 +27,29 @@ final class DriverThreads
     private volatile Sleeper sleeper;
     private volatile boolean isStopping;
 
-    /** @param factory of the thread that sends and receives. */
-    DriverThreads(final ThreadFactory factory)
+    /** @param isOfNode whether the threads are daemons, and no interrupt stops the one that sends and receives. */
+    DriverThreads(final boolean isOfNode)
     {
-        this.factory = factory;
+        this.isOfNode = isOfNode;
     }
 
     /** Before the driver is launched. Returns the same context. */
     MediaDriver.Context applyTo(final MediaDriver.Context context)
     {
-        return context.sharedThreadFactory(this::newThread)
-            .asyncExecutorThreadFactory(task -> new Thread(() -> run(task)));
+        return context.sharedThreadFactory(this::newThread).asyncExecutorThreadFactory(this::newExecutor);
     }
 
     private Thread newThread(final Runnable task)
     {
-        thread = factory.newThread(() -> run(task));
+        thread = isOfNode ? new NodeThread(() -> run(task), "") : new Thread(() -> run(task));
         return thread;
+    }
+
+    private Thread newExecutor(final Runnable task)
+    {
+        final Thread executor = new Thread(() -> run(task));
+        executor.setDaemon(isOfNode || executor.isDaemon());
+        return executor;
     }
 
     private void run(final Runnable task)

@@ -6,7 +6,6 @@ import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.shm.Doorbell;
-import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -97,7 +96,7 @@ public final class NodeDriver implements AutoCloseable
         this.errors = errors;
         this.clock = clock;
         linkErrors = new LinkErrors(errors, clock);
-        threads = null == shared ? new DriverThreads(task -> new NodeThread(task, "")) : shared.threads;
+        threads = null == shared ? new DriverThreads(true) : shared.threads;
         directoryName = settings.directoryName();
     }
 

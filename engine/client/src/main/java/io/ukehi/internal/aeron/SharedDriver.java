@@ -1,7 +1,6 @@
 package io.ukehi.internal.aeron;
 
 import io.ukehi.internal.events.ErrorLog;
-import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +30,7 @@ public final class SharedDriver implements AutoCloseable
     /** Null with security off. The owner of this driver closes it. */
     public final DriverSecurity security;
     public final ClientStreams clientStreams;
-    final DriverThreads threads = new DriverThreads(task -> new NodeThread(task, ""));
+    final DriverThreads threads = new DriverThreads(true);
     private final NanoClock clock;
     private final Sleeper sleeper = new Sleeper();
     private final Supplier<EmbeddedDriver> launcher;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.client;
 
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,9 @@ public final class ContextAccess
     /** Begins to close an {@code AsyncClient}, and returns the thread that ends when it is closed. */
     public static volatile Function<Object, Thread> beginClose;
     public static volatile UnaryOperator<Object> copy;
+
+    /** Makes the threads of a context's {@code AsyncClient} daemons. */
+    public static volatile Consumer<Object> makeDaemon;
 
     private ContextAccess()
     {

@@ -1,0 +1,57 @@
+package io.ukehi.node;
+
+import io.ukehi.internal.thread.NodeThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Keeps the process alive while a node runs, also after the program's main method has returned. All other threads of a
+ * node are daemons, so the process can end when the node has failed and nobody closes it. Any thread.
+ */
+final class KeepAlive
+{
+    private static final long END_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Runnable lastWords;
+    private final Thread thread;
+    private volatile boolean isReleased;
+
+    /** @param lastWords runs before the process may end. */
+    KeepAlive(final String threadName, final Runnable lastWords)
+    {
+        this.lastWords = lastWords;
+        thread = new NodeThread(this::run, threadName);
+        thread.setDaemon(false);
+    }
+
+    /** From now until {@link #release()} the process stays alive. Idempotent. */
+    synchronized void hold()
+    {
+        if (!isReleased && Thread.State.NEW == thread.getState())
+        {
+            thread.start();
+        }
+    }
+
+    private void run()
+    {
+        while (!isReleased)
+        {
+            LockSupport.park(this);
+        }
+        lastWords.run();
+    }
+
+    /** Idempotent. */
+    synchronized void release()
+    {
+        isReleased = true;
+        LockSupport.unpark(thread);
+    }
+
+    /** After {@link #release()}, so that a closed node leaves no thread. */
+    void awaitEnd()
+    {
+        Waiting.until(() -> !isReleased || !thread.isAlive(), System.nanoTime() + END_TIMEOUT_NS);
+    }
+}
