@@ -2,7 +2,7 @@ package io.ukehi.bridge;
 
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.client.ClientContext;
-import io.ukehi.internal.settings.Settings;
+import io.ukehi.internal.aeron.AeronVersions;
 import org.agrona.concurrent.AgentRunner;
 
 /**
@@ -43,7 +43,7 @@ public final class ClusterGateway implements AutoCloseable
      */
     public static ClusterGateway launch(final ConsensusModule.Context ingress, final ClientContext cluster)
     {
-        Settings.checkJvm();
+        AeronVersions.checkWithCluster();
         final GatewayParts parts = new GatewayParts(ingress, cluster);
         final GatewayAgent agent = new GatewayAgent(parts);
         final AgentRunner runner = new AgentRunner(parts.idleStrategy, parts.errors, null, agent);

@@ -13,10 +13,10 @@ import io.aeron.cluster.codecs.SnapshotMark;
 import io.aeron.cluster.codecs.SnapshotMarkerDecoder;
 import io.aeron.cluster.codecs.TimerDecoder;
 import io.aeron.cluster.service.ClusterClock;
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.replica.FirstSnapshot;
-import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.snapshot.BackupSource;
 import io.ukehi.internal.snapshot.SnapshotHold;
 import io.ukehi.internal.storage.FileStorage;
@@ -129,7 +129,7 @@ public final class ClusterImport
         final long clusterId,
         final boolean mayDiscardLog) throws IOException
     {
-        Settings.checkJvm();
+        AeronVersions.checkWithCluster();
         final Path scratch = OutputFile.createScratchFor(backup, "ukehi-import");
         try
         {

@@ -2,6 +2,7 @@ package io.ukehi.client;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.client.AeronClientPort;
 import io.ukehi.internal.client.AeronLink;
@@ -470,6 +471,7 @@ public final class ClientContext
 
     ClientContext(final Map<String, String> environment)
     {
+        AeronVersions.check();
         settings = new Settings(ALL, environment);
     }
 

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import io.aeron.driver.MediaDriver;
+import io.ukehi.internal.aeron.AeronVersions;
 
 /**
  * Makes a media driver read silent sockets less often. Each node does this with its own driver. An application can do
@@ -24,6 +25,7 @@ public final class DriverSockets
      */
     public MediaDriver.Context applyTo(final MediaDriver.Context context)
     {
+        AeronVersions.check();
         return sockets.applyTo(context);
     }
 }

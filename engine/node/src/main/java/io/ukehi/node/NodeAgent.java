@@ -162,8 +162,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         catch (final Throwable thrown)
         {
             fail(thrown);
-            // Marked as expected, because the error was reported already.
-            throw new AgentTerminationException(true);
+            throw new AgentTerminationException();
         }
     }
 
@@ -186,7 +185,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     {
         if (null != failure)
         {
-            throw new AgentTerminationException(true);
+            throw new AgentTerminationException();
         }
         cycleCount++;
         final long nowNs = clock.nanoTime();

@@ -1,5 +1,6 @@
 package io.ukehi.node;
 
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.aeron.GroupStreams;
 import io.ukehi.internal.aeron.SharedMemory;
 import io.ukehi.internal.events.ErrorPrinter;
@@ -1373,6 +1374,7 @@ public final class NodeContext
 
     NodeContext(final Map<String, String> environment)
     {
+        AeronVersions.check();
         settings = new Settings(ALL, environment);
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -244,7 +245,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         }
         else
         {
-            agentRunner = new AgentRunner(dutyCycleIdle(), errors, null, agent);
+            agentRunner = new AgentRunner(dutyCycleIdle(), this::onRunnerError, null, agent);
             agentThread = new NodeThread(agentRunner, agent.roleName());
             agentThread.start();
         }
@@ -280,6 +281,15 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         final IdleStrategy sleeping =
             driver.newIdle(MAX_SLEEP_NS, () -> agent.sleepNs(MAX_SLEEP_NS), () -> aeron.frontend().isBusy(), named);
         return layout.isPolling() ? new PollFirst(sleeping, Thread::yield, () -> agent.isInFlight(), clock) : sleeping;
+    }
+
+    /** The agent has reported why it ends. Agrona before 2.6 cannot mark that in the exception. */
+    private void onRunnerError(final Throwable error)
+    {
+        if (!(error instanceof AgentTerminationException))
+        {
+            errors.onError(error);
+        }
     }
 
     /** Wakes the duty cycle. Any thread, after it has handed over work. */

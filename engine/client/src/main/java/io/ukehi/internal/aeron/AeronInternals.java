@@ -1,16 +1,21 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.driver.MediaDriver;
-import java.lang.reflect.Field;
-import java.lang.reflect.InaccessibleObjectException;
-import java.lang.reflect.Method;
+import java.lang.reflect.InvocationTargetException;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
 
-/** Reaches parts of Aeron that have no public accessor. Another version of Aeron may not have them. */
-final class AeronInternals
+/** Hides how the {@link AeronVersions versions} of Aeron differ, and reaches their {@link AeronPart parts}. */
+public final class AeronInternals
 {
     private AeronInternals()
     {
+    }
+
+    /** Whether a media driver has a second thread of its own. From Aeron 1.52 on it needs a {@link QueuedDriver}. */
+    static boolean hasExecutor()
+    {
+        return AeronVersions.driverVersion().startsWith("1.51.");
     }
 
     /** Returns the sender of a launched driver, or null if this version of Aeron keeps it elsewhere. */
@@ -18,26 +23,61 @@ final class AeronInternals
     {
         try
         {
-            return field(field(context, "senderProxy"), "sender") instanceof final Agent sender ? sender : null;
+            return AeronPart.SENDER.of(AeronPart.SENDER_PROXY.of(context)) instanceof final Agent sender ?
+                sender : null;
         }
-        catch (final ReflectiveOperationException | InaccessibleObjectException ignore)
+        catch (final ReflectiveOperationException ignore)
         {
             return null;
         }
     }
 
-    static Object field(final Object holder, final String name) throws ReflectiveOperationException
+    /**
+     * Gives the context of a service's container Aeron's default version validator, if it has none. The validator's
+     * type is another one in Aeron 1.52, so compiled code can call its getter and setter with only one version.
+     */
+    public static void concludeVersionValidator(final Object serviceContext)
     {
-        final Field field = holder.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(holder);
+        if (null == use(AeronPart.VALIDATOR, serviceContext))
+        {
+            use(AeronPart.SET_VALIDATOR, serviceContext, use(AeronPart.DEFAULT_VALIDATOR, null));
+        }
     }
 
-    static Method method(final Object holder, final String name, final Class<?>... parameters)
-        throws NoSuchMethodException
+    /** Asks the version validator in the context of a service's container. */
+    public static boolean isVersionCompatible(final Object serviceContext, final int own, final int ofSnapshot)
     {
-        final Method method = holder.getClass().getDeclaredMethod(name, parameters);
-        method.setAccessible(true);
-        return method;
+        try
+        {
+            return (Boolean)serviceContext.getClass().getMethod(AeronPart.VALIDATOR.memberName()).getReturnType()
+                .getMethod("isVersionCompatible", int.class, int.class)
+                .invoke(use(AeronPart.VALIDATOR, serviceContext), own, ofSnapshot);
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw failure(AeronPart.VALIDATOR, ex);
+        }
+    }
+
+    /** As {@link AeronPart#of}, for a part without which Ukehi cannot work. */
+    static Object use(final AeronPart part, final Object holder, final Object... arguments)
+    {
+        try
+        {
+            return part.of(holder, arguments);
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw failure(part, ex);
+        }
+    }
+
+    private static IllegalStateException failure(final AeronPart part, final ReflectiveOperationException ex)
+    {
+        if (ex instanceof InvocationTargetException)
+        {
+            LangUtil.rethrowUnchecked(ex.getCause());
+        }
+        return AeronVersions.unfit(part.toString(), ex);
     }
 }

@@ -1,8 +1,5 @@
 package io.ukehi.internal.aeron;
 
-import static io.ukehi.internal.aeron.AeronInternals.field;
-import static io.ukehi.internal.aeron.AeronInternals.method;
-
 import io.aeron.Image;
 import io.aeron.LogBuffers;
 import io.aeron.driver.MediaDriver;
@@ -25,7 +22,7 @@ import org.agrona.ErrorHandler;
  */
 public final class BrokenStreams implements ErrorHandler
 {
-    private static final String SCAN = "trackRebuild";
+    private static final String SCAN = AeronPart.SCAN_IMAGE.memberName();
 
     private final MediaDriver.Context context;
     private final ErrorHandler errors;
@@ -44,7 +41,7 @@ public final class BrokenStreams implements ErrorHandler
     public static void end(final Image image, final String reason) throws ReflectiveOperationException
     {
         image.reject(reason);
-        LogBufferDescriptor.isPublicationRevoked(((LogBuffers)field(image, "logBuffers")).metaDataBuffer(), true);
+        LogBufferDescriptor.isPublicationRevoked(((LogBuffers)AeronPart.LOG_BUFFERS.of(image)).metaDataBuffer(), true);
     }
 
     @Override
@@ -55,8 +52,8 @@ public final class BrokenStreams implements ErrorHandler
             boolean isExplained = false;
             if (Arrays.stream(error.getStackTrace()).anyMatch(frame -> SCAN.equals(frame.getMethodName())))
             {
-                final Object conductor = field(field(context, "driverConductorProxy"), "driverConductor");
-                for (final Object image : (List<?>)field(conductor, "publicationImages"))
+                final Object conductor = AeronPart.CONDUCTOR.of(AeronPart.CONDUCTOR_PROXY.of(context));
+                for (final Object image : (List<?>)AeronPart.IMAGES.of(conductor))
                 {
                     isExplained |= endIfBroken(image);
                 }
@@ -76,7 +73,7 @@ public final class BrokenStreams implements ErrorHandler
     {
         try
         {
-            method(image, SCAN, long.class).invoke(image, context.nanoClock().nanoTime());
+            AeronPart.SCAN_IMAGE.of(image, context.nanoClock().nanoTime());
             return false;
         }
         catch (final InvocationTargetException ex)
@@ -85,10 +82,10 @@ public final class BrokenStreams implements ErrorHandler
             {
                 throw ex;
             }
-            method(image, "removeFromDispatcher").invoke(image);
-            LogBufferDescriptor.isPublicationRevoked(((RawLog)field(image, "rawLog")).metaData(), true);
+            AeronPart.REMOVE_IMAGE.of(image);
+            LogBufferDescriptor.isPublicationRevoked(((RawLog)AeronPart.IMAGE_LOG.of(image)).metaData(), true);
             errors.onError(new IllegalStateException(
-                "ended a stream with invalid frames from " + field(image, "sourceIdentity"), ex.getCause()));
+                "ended a stream with invalid frames from " + AeronPart.IMAGE_SOURCE.of(image), ex.getCause()));
             return true;
         }
     }

@@ -212,7 +212,7 @@ public final class ClientStreams
         return null == obstacle || refuse("from " + from, termLength, need, obstacle, nowNs);
     }
 
-    /** The driver has made the file of a stream from a client. */
+    /** The driver has made the file of a stream from a client, or is about to. */
     public synchronized void onAccepted(final long stream, final int termLength, final StreamNeed need)
     {
         admitted.put(stream, termLength);

@@ -52,6 +52,9 @@ public final class DriverSockets
     /** The endpoints that have a {@link SecondSocket}. A member's driver has only one thread. */
     final List<ReceiveEndpoint> withSecond = new ArrayList<>();
 
+    /** Stays empty unless the driver is a {@link QueuedDriver}. */
+    final ConductorQueue conductorQueue = new ConductorQueue();
+
     private final Sleeper sleeper;
     private final IdleFrameFilter heartbeats = new IdleFrameFilter();
     private final IdleFrameFilter statusMessages = new IdleFrameFilter();

@@ -1,6 +1,5 @@
 package io.ukehi.internal.aeron;
 
-import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
@@ -33,19 +32,15 @@ final class DriverThreads
         this.isOfNode = isOfNode;
     }
 
-    /** Before the driver is launched. Returns the same context. */
-    MediaDriver.Context applyTo(final MediaDriver.Context context)
-    {
-        return context.sharedThreadFactory(this::newThread).asyncExecutorThreadFactory(this::newExecutor);
-    }
-
-    private Thread newThread(final Runnable task)
+    /** Makes the thread that sends and receives. */
+    Thread newThread(final Runnable task)
     {
         thread = isOfNode ? new NodeThread(() -> run(task), "") : new Thread(() -> run(task));
         return thread;
     }
 
-    private Thread newExecutor(final Runnable task)
+    /** Makes the thread that looks up names. */
+    Thread newExecutor(final Runnable task)
     {
         final Thread executor = new Thread(() -> run(task));
         executor.setDaemon(isOfNode || executor.isDaemon());

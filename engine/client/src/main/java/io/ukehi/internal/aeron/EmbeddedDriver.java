@@ -6,12 +6,14 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.ukehi.internal.shm.DriverDirectory;
 import io.ukehi.internal.thread.HelperIdle;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -21,7 +23,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * sleep in between, or it has Aeron's own thread.
  * <p>
  * The driver resolves names and opens channels on a second thread, the executor. The executor of an invoked driver
- * sleeps until the driver has handled clients' commands, since most of them leave tasks for it.
+ * sleeps until the driver has handled clients' commands, since most of them leave tasks for it. From Aeron 1.52 on,
+ * {@link QueuedDriver} provides that thread.
  */
 final class EmbeddedDriver implements AutoCloseable
 {
@@ -61,48 +64,65 @@ final class EmbeddedDriver implements AutoCloseable
         this.directory = directory;
         // The executor notices the driver's end only when it looks around.
         executor = new HelperIdle(() -> isClosing ? 0 : HelperIdle.LONG_SLEEP_NS, this::hasTasks, sockets::wake);
+        MediaDriver launched = null;
+        Agent sender = null;
         try
         {
-            driver = MediaDriver.launch(threads.applyTo(sockets.applyTo(sockets.followRoundTrips(context)))
+            sockets.applyTo(sockets.followRoundTrips(context))
                 .threadingMode(isInvoked ? ThreadingMode.INVOKER : ThreadingMode.SHARED)
-                .asyncExecutorIdleStrategy(
-                    isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS))
                 .errorHandler(new BrokenStreams(context))
                 .dirDeleteOnStart(true)
-                .dirDeleteOnShutdown(true));
+                .dirDeleteOnShutdown(true);
+            final QueuedDriver queued = arrangeThreads(context, isInvoked, sockets, threads);
+            launched = MediaDriver.launch(context);
+            if (isInvoked)
+            {
+                sender = null == queued ?
+                    AeronInternals.senderOf(context) : queued.adapt(launched.sharedAgentInvoker().agent(), true);
+            }
             if (null != sockets.security)
             {
-                hideDirectory();
+                DriverDirectory.hide(launched.aeronDirectoryName());
             }
         }
         catch (final Throwable ex)
         {
-            CloseHelper.quietClose(directory);
+            CloseHelper.quietCloseAll(launched, directory);
+            if (ex instanceof IncompatibleClassChangeError || ex instanceof NoClassDefFoundError)
+            {
+                throw AeronVersions.unfit(ex.getMessage(), ex);
+            }
             throw ex;
         }
+        driver = launched;
         files = DriverFiles.map(directoryName());
         invoker = isInvoked ? new SteadyInvoker(driver.sharedAgentInvoker(), errors(), this::onWork) : null;
-        invoked = isInvoked ? sockets.invokedBy(invoker, senderInvoker()) : null;
+        // Without access to the sender alone, the whole driver runs for each datagram, which is only slower.
+        invoked = isInvoked ? sockets.invokedBy(invoker, null == sender ? invoker : invoker.only(sender)) : null;
     }
 
-    /** Without access to the sender alone, the whole driver runs for each datagram, which is only slower. */
-    private AgentInvoker senderInvoker()
+    /** Returns null if Aeron starts the executor itself. */
+    private QueuedDriver arrangeThreads(
+        final MediaDriver.Context context,
+        final boolean isInvoked,
+        final DriverSockets sockets,
+        final DriverThreads threads)
     {
-        final Agent sender = AeronInternals.senderOf(driver.context());
-        return null == sender ? invoker : invoker.only(sender);
-    }
-
-    private void hideDirectory()
-    {
-        try
+        if (AeronInternals.hasExecutor())
         {
-            DriverDirectory.hide(directoryName());
+            context.sharedThreadFactory(threads::newThread);
+            AeronInternals.use(AeronPart.EXECUTOR_THREADS, context, (ThreadFactory)threads::newExecutor);
+            AeronInternals.use(AeronPart.EXECUTOR_IDLE, context,
+                isInvoked ? executor : new BackoffIdleStrategy(1, 1, HelperIdle.MIN_SLEEP_NS, MAX_REST_NS));
+            return null;
         }
-        catch (final RuntimeException ex)
+        final QueuedDriver queued = new QueuedDriver(context, sockets, threads::newExecutor);
+        context.sharedThreadFactory(runner ->
         {
-            CloseHelper.quietClose(driver);
-            throw ex;
-        }
+            queued.adapt(((AgentRunner)runner).agent(), false);
+            return threads.newThread(runner);
+        });
+        return queued;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.ukehi.internal.connection.StreamNeed;
+import io.ukehi.internal.connection.TermLengths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -444,16 +445,24 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint
             GroupStreams.isWithin(setup.streamId(), GroupStreams.CLIENTS, 1) ? sockets.clientStreams : null;
         final StreamNeed need = null == gate ? null : needOf(setup);
         final int countBefore = imageCount;
+        final ConductorQueue queue = sockets.conductorQueue;
+        final long offeredBefore = queue.offeredCount();
         if (null == gate ||
-            gate.admits(streamOf(header), from, setup.termLength(), need, imageCount, mappedLength.get(),
-            clock.nanoTime()))
+            gate.admits(streamOf(header), from, setup.termLength(), need, imageCount + queue.openingCount(),
+            mappedLength.get() + queue.openingLength(), clock.nanoTime()))
         {
             sockets.onSetup();
             setupRequests.onSetup(streamOf(header));
             super.onSetupMessage(setup, run, length, from, transportIndex);
         }
-        if (null != gate && imageCount > countBefore)
+        // Aeron 1.51 has opened the stream by now. A later version has only asked its conductor.
+        final boolean isOpening = queue.offeredCount() > offeredBefore;
+        if (null != gate && (isOpening || imageCount > countBefore))
         {
+            if (isOpening)
+            {
+                queue.onOpening(TermLengths.streamLength(setup.termLength()));
+            }
             gate.onAccepted(streamOf(header), setup.termLength(), need);
         }
     }

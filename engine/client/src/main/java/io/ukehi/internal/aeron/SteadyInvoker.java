@@ -57,10 +57,7 @@ final class SteadyInvoker extends AgentInvoker
         }
         catch (final AgentTerminationException ex)
         {
-            if (!ex.isExpected())
-            {
-                errors.onError(ex);
-            }
+            errors.onError(ex);
             invoker.close();
         }
         catch (final Exception ex)

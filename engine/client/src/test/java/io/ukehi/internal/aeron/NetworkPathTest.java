@@ -63,6 +63,23 @@ class NetworkPathTest
     private Subscription subscription;
     private ExclusivePublication publication;
 
+    private static MediaDriver.Context withOneThread()
+    {
+        try
+        {
+            final MediaDriver.Context context = new MediaDriver.Context();
+            if (AeronInternals.hasExecutor())
+            {
+                MediaDriver.Context.class.getMethod("asyncExecutorEnabled", boolean.class).invoke(context, false);
+            }
+            return context;
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new AssertionError(ex);
+        }
+    }
+
     private final class End implements AutoCloseable
     {
         private final Sleeper sleeper = new Sleeper();
@@ -73,9 +90,9 @@ class NetworkPathTest
         End(final boolean isOffloading)
         {
             final DriverSockets sockets = new DriverSockets(sleeper, isOffloading);
-            driver = MediaDriver.launch(sockets.applyTo(sockets.followRoundTrips(new MediaDriver.Context())
+            driver = MediaDriver.launch(sockets.applyTo(sockets.followRoundTrips(withOneThread())
                 .aeronDirectoryName(CommonContext.generateRandomDirName()).nanoClock(() -> nowNs)
-                .threadingMode(ThreadingMode.INVOKER).asyncExecutorEnabled(false).errorHandler(errors::add)
+                .threadingMode(ThreadingMode.INVOKER).errorHandler(errors::add)
                 .publicationTermBufferLength(TERM_LENGTH).dirDeleteOnShutdown(true)));
             invoked = sockets.invokedBy(driver.sharedAgentInvoker());
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli;
 
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;
@@ -31,6 +32,16 @@ public final class QuickStart
 
     static int run(final String... args)
     {
+        try
+        {
+            AeronVersions.check();
+        }
+        catch (final IllegalStateException unfit)
+        {
+            // Not through picocli, which would load the commands with these jars.
+            System.err.println("ukehi: " + unfit.getMessage());
+            return 1;
+        }
         final ClusterCommand command = parse(args);
         try
         {

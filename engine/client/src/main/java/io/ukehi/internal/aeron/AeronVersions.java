@@ -1,0 +1,158 @@
+package io.ukehi.internal.aeron;
+
+import io.ukehi.internal.settings.Settings;
+import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Refuses versions of Aeron and Agrona with which Ukehi does not work. Ukehi extends the media driver, whose threads
+ * and classes change from one minor version of Aeron to the next. So a version that links may still misbehave.
+ * <p>
+ * This class names their classes only in strings, because it has to load with any version. Any thread.
+ */
+public final class AeronVersions
+{
+    private static final List<String> SUPPORTED = List.of("1.51", "1.52");
+    private static final String NEEDED = "Ukehi needs Aeron 1.51.x or 1.52.x, and Agrona 2.4 or a later 2.x, but ";
+    private static final String REMEDY = ". Give all jars of io.aeron one of these versions, and org.agrona:agrona " +
+        "too. Remove other copies from the class path, such as an aeron-all, which has its own Agrona. " +
+        "\"mvn dependency:tree\" or \"gradle dependencies\" shows where they come from";
+
+    /** A class of each jar. Aeron's build puts a class beside it that has the version. */
+    private static final List<String> TRANSPORT = List.of("io.aeron.Aeron", "io.aeron.driver.MediaDriver");
+    private static final List<String> WITH_CLUSTER = List.of("io.aeron.Aeron", "io.aeron.driver.MediaDriver",
+        "io.aeron.cluster.ConsensusModule", "io.aeron.archive.Archive");
+
+    private static final ClassLoader LOADER = AeronVersions.class.getClassLoader();
+    private static final String PROBLEM = problem(LOADER, false);
+
+    private AeronVersions()
+    {
+    }
+
+    /** @throws IllegalStateException if a node or client cannot work with the jars of this process. */
+    public static void check()
+    {
+        refuse(PROBLEM);
+    }
+
+    /** For the bridge: checks the jars of Aeron Cluster too, and the options of the JVM. */
+    public static void checkWithCluster()
+    {
+        refuse(problem(LOADER, true));
+        Settings.checkJvm();
+    }
+
+    private static void refuse(final String problem)
+    {
+        if (null != problem)
+        {
+            throw new IllegalStateException(problem);
+        }
+    }
+
+    /** For a version within the range that lacks something all the same. */
+    static IllegalStateException unfit(final String lack, final Throwable cause)
+    {
+        return new IllegalStateException(NEEDED + "with Aeron " + versionOf(load(LOADER, TRANSPORT.getFirst())) +
+            " and " + describeAgrona(load(LOADER, "org.agrona.SystemUtil")) + " it misses " + lack + REMEDY, cause);
+    }
+
+    /** Of the media driver, such as 1.51.0. */
+    static String driverVersion()
+    {
+        return versionOf(load(LOADER, TRANSPORT.getLast()));
+    }
+
+    /** Null if there is none. A jar that is absent is no problem, because not every program needs each one. */
+    static String problem(final ClassLoader loader, final boolean withCluster)
+    {
+        final List<Class<?>> jars = new ArrayList<>();
+        String firstMinor = null;
+        boolean isFit = true;
+        for (final String name : withCluster ? WITH_CLUSTER : TRANSPORT)
+        {
+            final Class<?> type = load(loader, name);
+            if (null != type)
+            {
+                final String version = versionOf(type);
+                final String minor = version.substring(0, Math.max(0, version.indexOf('.', 2)));
+                firstMinor = Objects.requireNonNullElse(firstMinor, minor);
+                isFit &= SUPPORTED.contains(minor) && minor.equals(firstMinor);
+                jars.add(type);
+            }
+        }
+        final Class<?> agrona = load(loader, "org.agrona.SystemUtil");
+        if (!isFit)
+        {
+            return NEEDED + "it has found " + String.join(" and ", jars.stream()
+                .map(type -> "Aeron " + versionOf(type) + " in " + placeOf(type)).distinct().toList()) + REMEDY;
+        }
+        return null == agrona || isFit(agrona) ? null : NEEDED + "it has found " + describeAgrona(agrona) + REMEDY;
+    }
+
+    private static Class<?> load(final ClassLoader loader, final String name)
+    {
+        try
+        {
+            return Class.forName(name, false, loader);
+        }
+        catch (final ClassNotFoundException | LinkageError ignore)
+        {
+            return null;
+        }
+    }
+
+    private static String versionOf(final Class<?> type)
+    {
+        try
+        {
+            final Class<?> version = Class.forName(type.getName().concat("Version"), true, type.getClassLoader());
+            // An old jar has no such class, and a newer jar behind it on the class path must not speak for it.
+            if (placeOf(version).equals(placeOf(type)))
+            {
+                return (String)version.getField("VERSION").get(null);
+            }
+        }
+        catch (final ReflectiveOperationException | LinkageError ignore)
+        {
+            // As below.
+        }
+        return "of an unknown version";
+    }
+
+    /** Only Agrona's own jar says its version. Within another jar, a method that came with 2.4 has to tell. */
+    private static boolean isFit(final Class<?> agrona)
+    {
+        try
+        {
+            agrona.getMethod("formatDuration", long.class);
+            final String version = agronaVersion(agrona);
+            return null == version || version.startsWith("2.");
+        }
+        catch (final NoSuchMethodException ignore)
+        {
+            return false;
+        }
+    }
+
+    private static String agronaVersion(final Class<?> agrona)
+    {
+        return "Agrona".equals(agrona.getPackage().getImplementationTitle()) ?
+            agrona.getPackage().getImplementationVersion() : null;
+    }
+
+    private static String describeAgrona(final Class<?> agrona)
+    {
+        return "Agrona " + Objects.requireNonNullElse(agronaVersion(agrona), "of an unknown version") + " in " +
+            placeOf(agrona);
+    }
+
+    private static String placeOf(final Class<?> type)
+    {
+        final CodeSource source = type.getProtectionDomain().getCodeSource();
+        return null == source || null == source.getLocation() ? "an unknown place" : source.getLocation().getPath();
+    }
+}
