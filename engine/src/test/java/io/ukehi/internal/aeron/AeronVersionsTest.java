@@ -145,6 +145,20 @@ class AeronVersionsTest
         {
             Files.write(jar.resolve("io/aeron/Aeron.class"), real.readAllBytes());
         }
+        assertEachStartRefuses("Aeron 1.53.0");
+    }
+
+    /** The contexts declare their settings before they can check anything. */
+    @Tag("long")
+    @Test
+    void shouldRefuseAnOldAgronaAtEachStart() throws Exception
+    {
+        define(jar, "org.agrona.SystemUtil", "");
+        assertEachStartRefuses(" in " + jar);
+    }
+
+    private void assertEachStartRefuses(final String found) throws Exception
+    {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
             "-cp", jar + File.pathSeparator + System.getProperty("java.class.path"), Program.class.getName())
@@ -153,6 +167,6 @@ class AeronVersionsTest
 
         assertEquals(1, process.waitFor(), output);
         assertEquals(5, output.lines().count(), output);
-        output.lines().forEach(line -> assertRefuses("Aeron 1.53.0", line));
+        output.lines().forEach(line -> assertRefuses(found, line));
     }
 }

@@ -180,7 +180,7 @@ public final class SettingList implements Iterable<Setting<?>>
     public Setting<Long> size(final String property, final long fallback, final long least, final long most)
     {
         return range(property, fallback, least, most, "a number of bytes", SettingList::parseNumber,
-            size -> size < 0 ? Long.toString(size) : SystemUtil.formatSize(size));
+            size -> withUnit(size, 1024, "", "k", "m", "g"));
     }
 
     /** A time with its unit, as nanoseconds. A number without a unit is refused, since it rarely means nanoseconds. */
@@ -188,7 +188,23 @@ public final class SettingList implements Iterable<Setting<?>>
     {
         return range(property, fallbackNs, leastNs, mostNs, "a time with its unit",
             text -> TimeText.parse(property, text),
-            timeNs -> timeNs < 0 ? timeNs + "ns" : SystemUtil.formatDuration(timeNs));
+            timeNs -> withUnit(timeNs, 1000, "ns", "us", "ms", "s"));
+    }
+
+    /**
+     * Writes a number in the largest unit that divides it. Agrona can do that only from 2.4 on, and the settings are
+     * declared before a context can refuse an older one.
+     */
+    private static String withUnit(final long number, final int step, final String... units)
+    {
+        long rest = number;
+        int unit = 0;
+        while (rest > 0 && 0 == rest % step && unit < units.length - 1)
+        {
+            rest /= step;
+            unit++;
+        }
+        return Long.toString(rest).concat(units[unit]);
     }
 
     /** As {@link #time(String, long, long, long)}, without an upper limit. */
