@@ -37,6 +37,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
@@ -59,6 +60,8 @@ public final class Credentials
 
     static final String ROLES_FILE = "roles";
     static final String ROLE_PREFIX = "ukehi-";
+
+    private static final Pattern COMMON_NAME = Pattern.compile("(?i)(?:^|[,/=]\\s*)CN\\s*=\\s*([^,/]+)");
 
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
@@ -217,12 +220,31 @@ public final class Credentials
             throw new CertificateException("the line '" + line + "' of " + ROLES_FILE +
                 " must be a name and one of none, read, write, admin, member");
         }
-        // Our messages show a holder by its subject, so people write that too.
-        final String name = TypedText.unquoted(parts[0]).replaceFirst("^(?:OU=[^,]*, ?)?CN ?= ?([^,]+).*", "$1");
+        final String name = nameOfRule(line, TypedText.unquoted(parts[0]), role);
         rules.add(new Rule(Pattern.compile(
             Arrays.stream(name.split("\\*", -1)).map(Pattern::quote)
                 .collect(Collectors.joining(".*")),
             Pattern.DOTALL), role));
+    }
+
+    /**
+     * Our messages show a holder by its subject, so people write that too. A rule matches only the common name, so it
+     * would match more holders than a subject says. That is safe only where it refuses one name.
+     */
+    private static String nameOfRule(final String line, final String written, final Role role)
+        throws CertificateException
+    {
+        final Matcher subject = COMMON_NAME.matcher(written);
+        if (!subject.find())
+        {
+            return written;
+        }
+        if (null != role || subject.group(1).contains("*"))
+        {
+            throw new CertificateException("the line '" + line + "' of " + ROLES_FILE + " has a subject, but a rule " +
+                "looks at nothing but the common name: write only the name, without CN= and the other parts");
+        }
+        return subject.group(1).strip();
     }
 
     /** Null if there is none with this name. */

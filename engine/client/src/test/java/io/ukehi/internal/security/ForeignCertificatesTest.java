@@ -137,6 +137,11 @@ class ForeignCertificatesTest
             Files.writeString(roles, subject + " none");
             assertRefused("is refused by the file roles");
         }
+        for (final String line : new String[]{"CN=*,OU=ops admin", "CN=one,OU=ops member", "CN=*,OU=ops none"})
+        {
+            Files.writeString(roles, line);
+            assertRefused("write only the name");
+        }
         Files.writeString(roles, "m\u00fcller none", StandardCharsets.ISO_8859_1);
         assertRefused("of roles is not in UTF-8");
     }
