@@ -104,8 +104,6 @@ final class Session
     /** When a reply came last, or no command was in flight. */
     private long answeredNs;
     private long timeoutNs = TIMEOUT_DEFAULT_NS;
-    /** When the client last had a leader. */
-    private long ledNs;
     private int windowLimit;
     /** Why the leader will not take the oldest command by itself; null if it has not said so. */
     private ReplyCode obstacle;
@@ -150,7 +148,6 @@ final class Session
         confirmations = new Confirmations(requests);
         window = new CommandWindow(maxOutstanding, MAX_WINDOW_LENGTH);
         answeredNs = clock.nanoTime();
-        ledNs = answeredNs;
         silences = new Silences(answeredNs);
     }
 
@@ -461,7 +458,6 @@ final class Session
      */
     int doWork(final long nowNs)
     {
-        ledNs = nowNs;
         if (State.CLOSE_DUE == state)
         {
             return close(nowNs);
@@ -550,9 +546,9 @@ final class Session
     /** A leader was found, or elected again. Commands of an earlier term may be lost. */
     void onTermOfLeader(final long nowNs)
     {
-        if (0 == window.size() && nowNs - ledNs >= timeoutNs / 2)
+        if (0 == window.size())
         {
-            // To the cluster, a client that was cut off was silent, and for longer than the client has noticed.
+            // The notice of the session's end may have died with the last leader, and no command would bring another.
             doubt();
         }
         if (null != name)

@@ -75,7 +75,7 @@ public final class FakeNode implements AutoCloseable
     }
 
     private static final long SESSION_ID = 500;
-    private long sessionId = SESSION_ID;
+    long sessionId = SESSION_ID;
     private long sessionOwner;
 
     public final int nodeId;

@@ -150,6 +150,15 @@ class SilentClientTest extends FakeClusterTest
     }
 
     @Test
+    void shouldAskANewLeaderThoughItSendsNothing()
+    {
+        cluster.lead(3, 9);
+        leader.close();
+        cluster.node(3).sessionId = client.sessionId();
+        cluster.await(client, ends, "the end of the session", () -> 1 == client.stats().sessionsLost());
+    }
+
+    @Test
     void shouldAskAfterASilenceWithACommandInFlight()
     {
         assertTrue(offer(client) > 0);
