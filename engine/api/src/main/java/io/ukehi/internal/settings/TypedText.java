@@ -16,11 +16,12 @@ public final class TypedText
     private static final Pattern PADDING = Pattern.compile("^[\\h\u200B]+|[\\h\u200B]+$");
 
     /**
-     * A quote at only one end, a byte order mark, a second equals sign, a URL, a placeholder, a variable, a semicolon
-     * or a comment after the value, or another user's home.
+     * A quote at only one end, an invisible character, a second equals sign, a URL, a placeholder, a variable, a
+     * semicolon or a comment after the value, or another user's home.
      */
     private static final Pattern NOT_LITERAL = Pattern.compile(
-        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#");
+        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#" +
+        "|^[\\p{Pi}\\p{Pf}\\p{Cf}\\h\u201e`]|[\\p{Pi}\\p{Pf}\\p{Cf}\\h`]$");
 
     private TypedText()
     {

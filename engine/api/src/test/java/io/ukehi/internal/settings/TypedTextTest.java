@@ -44,7 +44,8 @@ class TypedTextTest
 
     @ParameterizedTest
     @ValueSource(strings = {"$HOME/data", "/srv/${NAME}", "%APPDATA%/data", "/srv/data # new disk", "\"/srv", "~bob/x",
-        "=/srv/data", "file:///srv/data", "</srv/data>", "/srv/data;"})
+        "=/srv/data", "file:///srv/data", "</srv/data>", "/srv/data;", "\u201c/srv/data", "/srv/data\u2019",
+        "`/srv/data`", "\u200e/srv/data", "\u201e/srv/data"})
     void shouldRefuseWhatOnlyAShellUnderstands(final String typed)
     {
         assertThrows(IllegalArgumentException.class, () -> TypedText.directory(typed));
