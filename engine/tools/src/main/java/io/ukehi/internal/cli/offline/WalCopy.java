@@ -204,7 +204,8 @@ final class WalCopy
     /** A member stores each term before it has an entry of that term, so such a copy would not start. */
     private void refuseMixedTimes(final WalReport found, final SnapshotManifest snapshot)
     {
-        if (null != snapshot && found.hardState().validCopies() > 0 && snapshot.term() > found.hardState().term())
+        if (null != snapshot && found.hardState().validCopies() > 0 &&
+            snapshot.term() > Math.max(found.hardState().term(), found.lastTerm()))
         {
             throw new StorageException(source + " has files from different times: its snapshot is of term " +
                 snapshot.term() + ", and its vote of term " + found.hardState().term() + ". Copy the directory " +
@@ -270,7 +271,8 @@ final class WalCopy
     {
         final boolean isVoteLost = 0 == found.hardState().validCopies();
         final boolean keepsVote = !isVoteLost && found.hardState().term() >= found.lastTerm();
-        final long term = isVoteLost ? firstTerm(found) : Math.max(found.hardState().term(), found.lastTerm());
+        final long term = isVoteLost ? firstTerm(Math.max(found.lastTerm(), null == snapshot ? 0 : snapshot.term())) :
+            Math.max(found.hardState().term(), found.lastTerm());
         final int votedFor = keepsVote ? found.hardState().votedFor() : 0;
         try (HardStateFile hardState = HardStateFile.open(storage))
         {
@@ -341,9 +343,9 @@ final class WalCopy
     }
 
     /** If the other members' terms are unknown, this skips as many terms as a node that starts on such a directory. */
-    private long firstTerm(final WalReport found)
+    private long firstTerm(final long lastTerm)
     {
-        return 0 == termSeen ? OlderLogs.firstTerm(found.lastTerm()) : Math.max(found.lastTerm(), termSeen) + 1;
+        return 0 == termSeen ? OlderLogs.firstTerm(lastTerm) : Math.max(lastTerm, termSeen) + 1;
     }
 
     private long copyLog(final WalReader reader, final WalReport found, final Storage storage, final long logId)
