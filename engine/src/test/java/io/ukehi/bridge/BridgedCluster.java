@@ -45,6 +45,7 @@ final class BridgedCluster implements AutoCloseable
     final Aeron aeron;
     final UkehiNode[] nodes;
     final ScriptedService[] services;
+    UnaryOperator<ServiceBridge> options = bridge -> bridge;
     private final Path directory;
     private final String endpoints;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -148,11 +149,11 @@ final class BridgedCluster implements AutoCloseable
     {
         return new NodeContext().memberId(id).members(members).dataDirectory(directory.resolve("node-" + id))
             .segmentLength(2 * 1024 * 1024).electionTimeout(Duration.ofMillis(500), Duration.ofMillis(800))
-            .errorHandler(errors::add).stateMachine(new ServiceBridge(id, () ->
+            .errorHandler(errors::add).stateMachine(options.apply(new ServiceBridge(id, () ->
             {
                 services[id] = new ScriptedService();
                 return services[id];
-            }, new ClusteredServiceContainer.Context().aeron(aeron).errorHandler(errors::add)));
+            }, new ClusteredServiceContainer.Context().aeron(aeron).errorHandler(errors::add))));
     }
 
     void start(final UnaryOperator<NodeContext> settings)
@@ -187,7 +188,12 @@ final class BridgedCluster implements AutoCloseable
 
     ClusterGateway gateway(final ConsensusModule.Context context)
     {
-        final ClusterGateway gateway = closedLater(ClusterGateway.launch(context, clientContext()));
+        return gateway(context, ClusterGateway.LeaderChanges.TOLD);
+    }
+
+    ClusterGateway gateway(final ConsensusModule.Context context, final ClusterGateway.LeaderChanges changes)
+    {
+        final ClusterGateway gateway = closedLater(ClusterGateway.launch(context, clientContext(), changes));
         await(gateway::isAttached);
         return gateway;
     }

@@ -1,10 +1,5 @@
 package io.ukehi.bridge;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.ExclusivePublication;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.client.AeronCluster;
@@ -39,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,6 +43,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Aeron's own client, through a gateway. */
 @Timeout(90)
@@ -113,7 +114,7 @@ class ClusterGatewayTest
     {
         final UnaryOperator<NodeContext> settings = context -> context.snapshotEntries(500).snapshotTailEntries(0);
         start(3, settings);
-        cluster.gateway(cluster.gatewayContext(0));
+        cluster.gateway(cluster.gatewayContext(0), ClusterGateway.LeaderChanges.HIDDEN);
         final List<Client> clients = List.of(
             cluster.connect(cluster.toGateway()), cluster.connect(cluster.toGateway()));
         final List<String> expected = new ArrayList<>();
@@ -197,6 +198,7 @@ class ClusterGatewayTest
         cluster.nodes[1].takeSnapshot();
         cluster.await(() -> cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
         cluster.nodes[1].close();
+        cluster.options = ServiceBridge::keepSessions;
         cluster.start(1, context -> context.sessionTimeout(Duration.ofSeconds(2)));
         final ClusterGateway restarted = cluster.gateway(cluster.gatewayContext(0));
         awaitLast(client, "new leader");
@@ -250,7 +252,8 @@ class ClusterGatewayTest
         start(1, context -> context);
         final ClusterGateway gateway = cluster.closedLater(ClusterGateway.launch(
             cluster.gatewayContext(0).sessionTimeoutNs(500_000_000L),
-            cluster.clientContext().messageTimeout(Duration.ofMillis(500))));
+            cluster.clientContext().messageTimeout(Duration.ofMillis(500)), ClusterGateway.LeaderChanges.HIDDEN));
+        cluster.options = ServiceBridge::keepSessions;
         final Client client = cluster.connect(cluster.toGateway());
         echo(client, "echo 0");
         cluster.nodes[1].close();
@@ -365,6 +368,45 @@ class ClusterGatewayTest
         assertTrue(client.received.getLast().contains("ukehi.push.retention"), client.received::toString);
         awaitEvent("close 1 TIMEOUT");
         echo(cluster.connect(cluster.toGateway()), "echo");
+    }
+
+    @Test
+    void shouldHoldTheServiceBackWhileShortRequestsHaveLongAnswers()
+    {
+        start(1, context -> context.pushRetention(1024 * 1024));
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client idle = cluster.connect(cluster.toGateway());
+        final Client busy = cluster.connect(cluster.toGateway());
+        // 50 MB are more than the members and the gateway keep together.
+        IntStream.range(0, 1000).forEach(i -> busy.send("flood 1"));
+        busy.send("echo");
+        cluster.await(() -> busy.received.contains("echo") || busy.cluster.isClosed());
+        assertEquals(1001, busy.received.size(), () -> busy.received.getLast());
+        assertEquals(List.of(), idle.received);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldTellClientsOfANewLeaderAndKeepTheirMessagesInOrder()
+    {
+        start(3, context -> context);
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        echo(client, "echo 1");
+        client.received.clear();
+        final long oldTerm = client.cluster.leadershipTermId();
+        cluster.nodes[cluster.awaitLeader()].close();
+        awaitLast(client, "new leader 0");
+
+        final UnsafeBuffer late = new UnsafeBuffer(new byte[AeronCluster.SESSION_HEADER_LENGTH + 4]);
+        new SessionMessageHeaderEncoder().wrapAndApplyHeader(late, 0, new MessageHeaderEncoder())
+            .leadershipTermId(oldTerm).clusterSessionId(client.cluster.clusterSessionId());
+        late.putStringWithoutLengthAscii(AeronCluster.SESSION_HEADER_LENGTH, "echo");
+        echo(client, "echo 2");
+        cluster.await(() -> client.cluster.ingressPublication().offer(late) > 0);
+        echo(client, "echo 3");
+        assertEquals(List.of("echo 2", "echo 3"),
+            client.received.stream().filter(message -> !message.startsWith("new leader")).toList());
     }
 
     @Test

@@ -1,10 +1,5 @@
 package io.ukehi.bridge;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
@@ -22,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,6 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Imports what a real Aeron Cluster has written. */
 @Timeout(90)
@@ -129,6 +130,7 @@ class ClusterImportTest
         assertEquals(before.cluster.logPosition(), summary.logPosition());
         assertTrue(summary.stateLength() > 128 * 1024, "the snapshot has several segments");
         ClusterRestore.prepare(directory.resolve("backup"), cluster.members, 0).restore(1, directory.resolve("node-1"));
+        cluster.options = ServiceBridge::keepSessions;
         // The imported timers come along even if they are more than the limit.
         cluster.start(context -> context.timerLimit(1));
         cluster.gateway(cluster.gatewayContext(0));
@@ -144,6 +146,21 @@ class ClusterImportTest
             client.cluster.clusterSessionId() + 1, cluster.connect(cluster.toGateway()).cluster.clusterSessionId());
         cluster.await(() -> after.events.contains("timer 2"));
         assertEquals(1, after.events.stream().filter(event -> event.startsWith("timer")).count());
+    }
+
+    @Test
+    void shouldEndTheImportedSessionsAsAeronClusterDoesAtItsStart() throws IOException
+    {
+        runOld(new ScriptedService(), false);
+        importOld(false);
+        ClusterRestore.prepare(directory.resolve("backup"), cluster.members, 0).restore(1, directory.resolve("node-1"));
+        cluster.start(context -> context);
+        cluster.awaitLeader();
+        // Well before the 20 s for which a session waits for a gateway.
+        final long startNs = System.nanoTime();
+        cluster.await(() -> cluster.services[1].events.contains("close 1 TIMEOUT") ||
+            System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(15));
+        assertTrue(cluster.services[1].events.contains("close 1 TIMEOUT"));
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.ukehi.bridge;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
 import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
@@ -17,7 +14,11 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,9 +27,15 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 /** A service of Aeron Cluster that does what its messages say, and keeps a line for each event. */
 public class ScriptedService implements ClusteredService
 {
+    /** Before a message that only the leader acts on. */
+    static final String AS_LEADER = "as-leader ";
+
     /** Part of the state. */
     final List<String> events = new CopyOnWriteArrayList<>();
     volatile int messageCount;
@@ -37,7 +44,9 @@ public class ScriptedService implements ClusteredService
     volatile int lastLoop;
     volatile Cluster.Role role = Cluster.Role.FOLLOWER;
     volatile boolean isTerminated;
-    volatile String startThread;
+    volatile DirectBuffer lastBuffer;
+    /** All that have called it. */
+    final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     /** Called in place of writing the snapshot. */
     volatile Consumer<ExclusivePublication> snapshotFault;
     Cluster cluster;
@@ -47,7 +56,7 @@ public class ScriptedService implements ClusteredService
     public void onStart(final Cluster newCluster, final Image snapshot)
     {
         cluster = newCluster;
-        startThread = Thread.currentThread().getName();
+        threads.add(Thread.currentThread());
         final FragmentHandler handler = new FragmentAssembler((buffer, offset, length, header) ->
         {
             messageCount = buffer.getInt(offset);
@@ -65,6 +74,7 @@ public class ScriptedService implements ClusteredService
     @Override
     public void onTakeSnapshot(final ExclusivePublication publication)
     {
+        threads.add(Thread.currentThread());
         if (null != snapshotFault)
         {
             snapshotFault.accept(publication);
@@ -94,14 +104,21 @@ public class ScriptedService implements ClusteredService
     {
         assertEquals(cluster.logPosition(), header.position());
         assertEquals(cluster.time(), timestamp);
-        final String message = buffer.getStringWithoutLengthAscii(offset, length);
+        lastBuffer = buffer;
+        threads.add(Thread.currentThread());
+        final String whole = buffer.getStringWithoutLengthAscii(offset, length);
+        if (whole.startsWith(AS_LEADER) && Cluster.Role.LEADER != role)
+        {
+            return;
+        }
+        final String message = whole.startsWith(AS_LEADER) ? whole.substring(AS_LEADER.length()) : whole;
         final String[] words = message.split(" ");
         if ("loop".equals(words[0]))
         {
             loop(Integer.parseInt(words[1]));
             return;
         }
-        messageCount++;
+        messageCount += message.equals(whole) ? 1 : 0;
         if (null == session)
         {
             events.add("own " + message);
@@ -112,10 +129,16 @@ public class ScriptedService implements ClusteredService
             case "leader" -> echoIfLeader(session, buffer, offset, length);
             case "count" -> session.offer(ascii("count " + messageCount), 0, ("count " + messageCount).length());
             case "keep" -> events.add(message);
-            case "self" -> cluster.offer(buffer, offset + "self ".length(), length - "self ".length());
+            case "self" -> cluster.offer(ascii(message), "self ".length(), message.length() - "self ".length());
             case "timer" -> cluster.scheduleTimer(Long.parseLong(words[1]), timestamp + Long.parseLong(words[2]));
             case "due" -> Stream.of(words).skip(1).forEach(id -> cluster.scheduleTimer(Long.parseLong(id), 0));
             case "leaders-timer" -> cluster.scheduleTimer(1, timestamp + (Cluster.Role.LEADER == role ? 1 : 1000));
+            // As with a local clock, each member and each replay has another deadline.
+            case "local-timer" -> cluster.scheduleTimer(1, timestamp + (Cluster.Role.LEADER == role ? 1 : 300));
+            case "sleep" -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1])));
+            case "big-self" -> cluster.offer(ascii("y".repeat(Integer.parseInt(words[1]))), 0,
+                Integer.parseInt(words[1]));
+            case "archive" -> cluster.context().archiveContext().controlRequestChannel();
             case "cancel" -> cluster.cancelTimer(Long.parseLong(words[1]));
             case "claims" -> claim(session);
             case "forget" -> session.tryClaim(1, new BufferClaim());

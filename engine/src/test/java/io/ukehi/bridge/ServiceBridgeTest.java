@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -208,21 +211,66 @@ class ServiceBridgeTest
 
     @Tag("long")
     @Test
-    void shouldLoadAShortSnapshotOnTheNodesThreadAndALongOneOnItsOwn()
+    void shouldMakeAllCallsOnTheNodesThreadAlsoForASnapshotThatFillsItsPipe()
     {
-        send("keep short");
+        IntStream.range(0, 300).forEach(i -> send("keep " + "x".repeat(i * 20)));
         final ScriptedService first = service();
         assertTrue(tester.restart());
         assertTrue(first.isTerminated);
-        assertEquals(Thread.currentThread().getName(), service().startThread);
-        IntStream.range(0, 300).forEach(i -> send("keep " + "x".repeat(i * 20)));
-        final List<String> before = List.copyOf(service().events);
-        assertTrue(tester.restart());
-        assertEquals("ukehi-service-snapshot", service().startThread);
-        assertEquals(before, service().events);
+        assertEquals(first.events, service().events);
         send("count");
-        assertEquals(List.of("count 302"), pushed());
+        assertEquals(List.of("count 301"), pushed());
+        assertEquals(Set.of(Thread.currentThread()), first.threads);
+        assertEquals(Set.of(Thread.currentThread()), service().threads);
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldTakeSnapshotsOnAnotherThreadIfAsked()
+    {
+        begin(ServiceBridge::snapshotOnOwnThread);
+        send("keep this");
+        final ScriptedService first = service();
+        assertTrue(tester.restart());
+        assertEquals(first.events, service().events);
+        assertTrue(first.threads.stream().anyMatch(thread -> "ukehi-service-snapshot".equals(thread.getName())));
+    }
+
+    @Test
+    void shouldHandOverMessagesInTheBuffersThatAeronUses()
+    {
+        send("keep short");
+        assertTrue(assertInstanceOf(UnsafeBuffer.class, service().lastBuffer).byteBuffer().isDirect());
+        send("keep " + "x".repeat(2000));
+        assertNotNull(assertInstanceOf(UnsafeBuffer.class, service().lastBuffer).byteArray());
+    }
+
+    @Test
+    void shouldRefuseAServiceThatWasStartedBefore()
+    {
+        final ScriptedService bean = new ScriptedService();
+        final String message = assertThrows(StateMachineException.class,
+            () -> new StateMachineTester<>(() -> new ServiceBridge(1, () -> bean, context()))).getMessage();
+        assertTrue(message.contains("ScriptedService that was started before"), message);
+    }
+
+    @Test
+    void shouldNameWhatOnlyAeronsContainerProvides()
+    {
+        send("archive");
+        final String message = errors.getFirst().getMessage();
+        assertTrue(message.matches(".*archiveContext\\(\\) at .*ScriptedService.java:\\d+.*"), message);
+        assertThrows(IllegalArgumentException.class,
+            () -> new ServiceBridge(1, ScriptedService::new, context().serviceId(1)));
+    }
+
+    @Test
+    void shouldRunAllEventsItselfIfEveryMemberDecides()
+    {
+        begin(ServiceBridge::decideOnEveryMember);
+        shouldKeepTimersAndOwnMessagesOverASnapshot();
+        send("bye");
+        assertEquals("close 1 SERVICE_ACTION", service().events.getLast());
     }
 
     @Tag("long")
@@ -261,19 +309,22 @@ class ServiceBridgeTest
 
     private void simulate(final Supplier<ScriptedService> factory, final int seeds)
     {
-        simulate(factory, seeds, List.of("count", "self x", "timer 1 20", "due 2 3", "cancel 1", "claims"), true);
+        simulate(factory, seeds, List.of("count", "self x", "timer 1 20", "due 2 3", "cancel 1", "claims"),
+            ServiceBridge::compareMessages);
     }
 
     private void simulate(
-        final Supplier<ScriptedService> factory, final int seeds, final List<String> messages, final boolean isStrict)
+        final Supplier<ScriptedService> factory,
+        final int seeds,
+        final List<String> messages,
+        final UnaryOperator<ServiceBridge> options)
     {
         Simulate.check(new SimApplication()
         {
             @Override
             public StateMachine newStateMachine()
             {
-                final ServiceBridge bridge = new ServiceBridge(1, factory, context());
-                return isStrict ? bridge.compareMessages() : bridge;
+                return options.apply(new ServiceBridge(1, factory, context()));
             }
 
             @Override
@@ -297,15 +348,19 @@ class ServiceBridgeTest
     {
         final List<String> messages = new ArrayList<>(Collections.nCopies(30, "count"));
         messages.add("bye");
-        simulate(ScriptedService::new, 30, messages, true);
+        simulate(ScriptedService::new, 30, messages, ServiceBridge::compareMessages);
     }
 
     @Tag("long")
     @Test
-    void shouldLetTheSimulatorAcceptMessagesOfTheLeaderAloneButNoSuchTimers()
+    void shouldLetTheSimulatorAcceptWhatOnlyTheLeaderDoesUnlessEveryMemberDecides()
     {
-        simulate(ScriptedService::new, 4, List.of("leader", "echo"), false);
-        assertThrows(AssertionError.class, () -> simulate(ScriptedService::new, 4, List.of("leaders-timer"), false));
+        final List<String> messages = new ArrayList<>(List.of("as-leader bye"));
+        IntStream.range(0, 6).forEach(i -> Collections.addAll(messages, "leader", "echo", "leaders-timer", "self y",
+            "as-leader self x", "as-leader timer 2 20", "as-leader cancel 1"));
+        simulate(ScriptedService::new, 8, messages, bridge -> bridge);
+        assertThrows(AssertionError.class,
+            () -> simulate(ScriptedService::new, 4, List.of("leaders-timer"), ServiceBridge::decideOnEveryMember));
     }
 
     @Tag("long")

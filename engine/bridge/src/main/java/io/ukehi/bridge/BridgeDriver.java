@@ -2,10 +2,10 @@ package io.ukehi.bridge;
 
 import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
-import io.aeron.cluster.AppVersionValidator;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.ukehi.internal.aeron.AeronInternals;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.internal.events.ErrorPrinter;
 import io.ukehi.internal.shm.DriverDirectory;
@@ -66,6 +66,7 @@ final class BridgeDriver implements AutoCloseable
             first.next(context.errorHandler());
             context.errorHandler(first);
         }
+        AeronInternals.concludeVersionValidator(context);
         context.idleStrategySupplier(BackoffIdleStrategy::new)
             .serviceName(Objects.requireNonNullElse(context.serviceName(), "clustered-service"))
             .threadFactory(Objects.requireNonNullElse(context.threadFactory(), Thread::new))
@@ -73,8 +74,6 @@ final class BridgeDriver implements AutoCloseable
             .nanoClock(Objects.requireNonNullElse(context.nanoClock(), SystemNanoClock.INSTANCE))
             .terminationHook(Objects.requireNonNullElse(context.terminationHook(), () -> {}))
             .clusterDir(Objects.requireNonNullElse(context.clusterDir(), new File(context.clusterDirectoryName())))
-            .appVersionValidator(Objects.requireNonNullElse(
-                context.appVersionValidator(), AppVersionValidator.SEMANTIC_VERSIONING_VALIDATOR))
             .errorCounter(Objects.requireNonNullElse(context.errorCounter(),
                 new AtomicCounter(new UnsafeBuffer(ByteBuffer.allocateDirect(Long.BYTES)), 0)))
             .countedErrorHandler(Objects.requireNonNullElse(context.countedErrorHandler(),
@@ -88,12 +87,21 @@ final class BridgeDriver implements AutoCloseable
         return printer;
     }
 
+    /**
+     * Whether a media driver runs in a directory that the user has chosen. One in Aeron's default directory may belong
+     * to any program of this user, and end with it.
+     */
+    static boolean isToShare(final String name)
+    {
+        return NamedDirectory.isChosen(name) && NamedDirectory.isActive(name);
+    }
+
     /** The client; opened by the first call. */
     Aeron aeron()
     {
         if (null == context.aeron())
         {
-            if (!NamedDirectory.isActive(directoryName))
+            if (!isToShare(directoryName))
             {
                 directory = DriverDirectory.create(directoryName, NEEDED_LENGTH);
                 driver = MediaDriver.launch(new MediaDriver.Context().aeronDirectoryName(directory.name())

@@ -1,8 +1,5 @@
 package io.ukehi.bridge;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.aeron.cluster.client.ClusterException;
 import io.ukehi.internal.checksum.XxHash64;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +11,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableRingBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The state that the bridge replicates beside the service: all that Aeron's consensus module keeps for it. In a
@@ -30,8 +29,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   4 message   its bytes: the service has sent it to itself
  *   5 timer     id | deadline (8 each): imported, and not yet set in the engine
  *   6 service   see {@link ServiceRecords}
+ *   7 stamped   stamp (8) | bytes: in version 2, in place of 4
+ *   8 closing   id (8) of a session that the service has asked to close: only in version 2
  * </pre>
- * Groups, channels and principals have their length (4) before them. This is version 1, the only one so far.
+ * Groups, channels and principals have their length (4) before them. The version is 2 once the cluster has applied
+ * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it.
  */
 final class BridgeState
 {
@@ -42,9 +44,13 @@ final class BridgeState
     private static final int SESSION = 3;
     private static final int MESSAGE = 4;
     private static final int TIMER = 5;
-    private static final int VERSION = 1;
+    private static final int STAMPED = 7;
+    private static final int CLOSING = 8;
+    private static final int FIRST_VERSION = 1;
+    private static final int DECIDED_VERSION = 2;
     private static final int MAX_FIXED_LENGTH = 64;
-    private static final int MAX_OWN_LENGTH = 256 * 1024 * 1024;
+    private static final int FEW_TIMERS = 1024;
+    private static final long UNKNOWN = -1;
 
     /** An attached gateway. Those of one group take over each other's sessions. */
     record Gateway(int memberId, String group)
@@ -55,10 +61,11 @@ final class BridgeState
     final List<BridgeSession> sessions = new ArrayList<>();
     /** By their sessions in Ukehi. */
     final TreeMap<Long, Gateway> gateways = new TreeMap<>();
-    /** Messages of the service to itself. */
-    final ExpandableRingBuffer ownMessages = new ExpandableRingBuffer(0, ExpandableRingBuffer.MAX_CAPACITY, false);
-    int ownMessageCount;
-    private int ownMessageLength;
+    /** Whether the leader decides. The members may then differ in their timers, own messages and closing sessions. */
+    boolean isDecided;
+    final OwnMessages ownMessages = new OwnMessages();
+    /** Sessions that the service has asked to close. */
+    final List<BridgeSession> closing = new ArrayList<>();
     /** Deadlines by id, in the service's unit. */
     final Map<Long, Long> importedTimers = new LinkedHashMap<>();
     /** Bytes that Aeron's log would have. Services use it as an id that rises from event to event. */
@@ -76,6 +83,10 @@ final class BridgeState
     private final Long2ObjectHashMap<BridgeSession> byId = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<BridgeSession> ofClients = new Long2ObjectHashMap<>();
     private final LongHashSet gatewayIds = new LongHashSet();
+    /** By their ids, the positions at which pending timers were set since the last decision. No snapshot has them. */
+    private Long2LongHashMap timerPositions = new Long2LongHashMap(UNKNOWN);
+    /** Where the state was loaded from a snapshot, if no decision has followed. */
+    private long loadedPosition;
 
     BridgeSession session(final long id)
     {
@@ -101,10 +112,21 @@ final class BridgeState
     void remove(final BridgeSession session)
     {
         sessions.remove(session);
+        closing.remove(session);
         byId.remove(session.id());
         if (!session.isOfGateway())
         {
             ofClients.remove(session.owner);
+        }
+    }
+
+    /** Notes that the service wants a session closed. */
+    void close(final BridgeSession session)
+    {
+        if (!session.isClosing)
+        {
+            session.isClosing = true;
+            closing.add(session);
         }
     }
 
@@ -127,21 +149,38 @@ final class BridgeState
 
     void addOwnMessage(final DirectBuffer buffer, final int offset, final int length)
     {
-        Outgoing.checkLength(length);
-        // The room in the ring depends on its history, so it differs between members.
-        if (ownMessageLength + 2L * Long.BYTES * ownMessageCount > MAX_OWN_LENGTH)
-        {
-            throw new ClusterException("the service has sent itself 256 MiB of messages that it has not handled yet");
-        }
-        ownMessages.append(buffer, offset, length);
-        ownMessageCount++;
-        ownMessageLength += length;
+        // A snapshot of version 1 has no stamps, and members that loaded one must have the same as the others.
+        ownMessages.add(isDecided ? position : 0, buffer, offset, length);
     }
 
-    void onOwnMessageTaken(final int length)
+    void onTimerSet(final long timerId)
     {
-        ownMessageCount--;
-        ownMessageLength -= length;
+        if (isDecided)
+        {
+            timerPositions.put(timerId, position);
+        }
+    }
+
+    void onTimerCancelled(final long timerId)
+    {
+        timerPositions.remove(timerId);
+    }
+
+    /** The latest position at which the service may have set a timer since the last decision. */
+    long timerSetAt(final long timerId)
+    {
+        return Math.max(loadedPosition, timerPositions.get(timerId));
+    }
+
+    void forgetTimerPositions()
+    {
+        loadedPosition = 0;
+        if (timerPositions.capacity() > FEW_TIMERS * 2 && timerPositions.size() < timerPositions.capacity() / 16)
+        {
+            // Clearing takes as long as the table was at its largest.
+            timerPositions = new Long2LongHashMap(UNKNOWN);
+        }
+        timerPositions.clear();
     }
 
     void clear()
@@ -151,9 +190,9 @@ final class BridgeState
         ofClients.clear();
         gateways.clear();
         gatewayIds.clear();
-        ownMessages.reset(0);
-        ownMessageCount = 0;
-        ownMessageLength = 0;
+        ownMessages.clear();
+        closing.clear();
+        timerPositions.clear();
         importedTimers.clear();
     }
 
@@ -172,7 +211,8 @@ final class BridgeState
     List<DirectBuffer> records()
     {
         final List<ByteBuffer> records = new ArrayList<>();
-        records.add(record(HEAD).putInt(VERSION).putLong(position).putLong(term).putLong(timeNs).putLong(nextSessionId)
+        records.add(record(HEAD).putInt(isDecided ? DECIDED_VERSION : FIRST_VERSION)
+            .putLong(position).putLong(term).putLong(timeNs).putLong(nextSessionId)
             .putLong(earlyDeadlineNs).putLong(traffic).putInt(timeUnit.ordinal()).putInt(appVersion));
         gateways.forEach((owner, gateway) ->
         {
@@ -188,10 +228,12 @@ final class BridgeState
         }
         ownMessages.forEach((buffer, offset, length, next) ->
         {
-            final byte[] message = new byte[length];
-            buffer.getBytes(offset, message);
-            return records.add(record(MESSAGE, message).put(message));
-        }, Integer.MAX_VALUE);
+            final byte[] message = new byte[length - OwnMessages.STAMP_LENGTH];
+            buffer.getBytes(offset + OwnMessages.STAMP_LENGTH, message);
+            return records.add((isDecided ?
+                record(STAMPED, message).putLong(buffer.getLong(offset)) : record(MESSAGE, message)).put(message));
+        });
+        closing.forEach(session -> records.add(record(CLOSING).putLong(session.id())));
         importedTimers.forEach((id, deadline) -> records.add(record(TIMER).putLong(id).putLong(deadline)));
         return records.stream().<DirectBuffer>map(bytes -> new UnsafeBuffer(bytes, 0, bytes.position())).toList();
     }
@@ -227,7 +269,9 @@ final class BridgeState
                 session.deadlineNs = deadlineNs;
                 add(session);
             }
-            case MESSAGE -> addOwnMessage(buffer, offset + Integer.BYTES, length - Integer.BYTES);
+            case MESSAGE -> ownMessages.add(0, buffer, offset + Integer.BYTES, length - Integer.BYTES);
+            case STAMPED -> ownMessages.add(in.getLong(), buffer, offset + in.position(), in.remaining());
+            case CLOSING -> close(session(in.getLong()));
             case TIMER -> importedTimers.put(in.getLong(), in.getLong());
             default -> throw foreign();
         }
@@ -235,11 +279,14 @@ final class BridgeState
 
     private void loadHead(final ByteBuffer in)
     {
-        if (MAX_FIXED_LENGTH != in.capacity() || VERSION != in.getInt())
+        final int version = MAX_FIXED_LENGTH == in.capacity() ? in.getInt() : 0;
+        if (FIRST_VERSION != version && DECIDED_VERSION != version)
         {
             throw foreign();
         }
+        isDecided = DECIDED_VERSION == version;
         position = in.getLong();
+        loadedPosition = position;
         term = in.getLong();
         timeNs = in.getLong();
         nextSessionId = in.getLong();

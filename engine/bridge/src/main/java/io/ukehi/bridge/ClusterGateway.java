@@ -3,21 +3,35 @@ package io.ukehi.bridge;
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.aeron.AeronVersions;
+import java.util.Objects;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.AgentTerminationException;
 
 /**
  * Serves unchanged clients of Aeron Cluster, in any language, for a cluster that runs a {@link ServiceBridge}. To these
- * clients the gateway is a leader that stays in place when Ukehi's leader changes: their messages wait for a moment,
- * and none is lost. The service's messages are not lost either, unless the service sends them only as leader. In that
- * case the messages in flight are lost, and the client is not told.
+ * clients the gateway is the leader. When Ukehi's leader changes, their messages wait for a moment, and they hear of a
+ * new leader at the same place: see {@link LeaderChanges}.
  * <p>
  * The sessions are part of the cluster's state. A restarted gateway takes them over, or another one with the same
  * {@code clusterMembers} does. Clients then hear of a new leader, and messages in flight are lost, as in Aeron Cluster.
  * <p>
- * A gateway has one thread. It starts its own media driver, unless one runs in the context's directory.
+ * A gateway has one thread. It starts its own media driver, unless one runs in a directory that the context or
+ * {@code aeron.dir} names, or its clients come by IPC.
  */
 public final class ClusterGateway implements AutoCloseable
 {
+    /** What clients learn when the leader of Ukehi changes. */
+    public enum LeaderChanges
+    {
+        /** They get {@code onNewLeader}, and messages in flight may be lost, as in Aeron Cluster. The default. */
+        TOLD,
+        /**
+         * They learn nothing, and no message is lost in either direction. The service must send its messages on all
+         * members: what it sends only as leader is lost in silence.
+         */
+        HIDDEN
+    }
+
     private final GatewayAgent agent;
     private final AgentRunner runner;
 
@@ -43,10 +57,25 @@ public final class ClusterGateway implements AutoCloseable
      */
     public static ClusterGateway launch(final ConsensusModule.Context ingress, final ClientContext cluster)
     {
+        return launch(ingress, cluster, LeaderChanges.TOLD);
+    }
+
+    /** As {@link #launch(ConsensusModule.Context, ClientContext)}, with a choice of what clients learn. */
+    public static ClusterGateway launch(
+        final ConsensusModule.Context ingress, final ClientContext cluster, final LeaderChanges changes)
+    {
+        Objects.requireNonNull(changes, "changes");
         AeronVersions.checkWithCluster();
         final GatewayParts parts = new GatewayParts(ingress, cluster);
-        final GatewayAgent agent = new GatewayAgent(parts);
-        final AgentRunner runner = new AgentRunner(parts.idleStrategy, parts.errors, null, agent);
+        final GatewayAgent agent = new GatewayAgent(parts, LeaderChanges.TOLD == changes);
+        final AgentRunner runner = new AgentRunner(parts.idleStrategy, error ->
+        {
+            // The agent has reported why it ends. Agrona before 2.6 cannot mark that in the exception.
+            if (!(error instanceof AgentTerminationException))
+            {
+                parts.errors.onError(error);
+            }
+        }, null, agent);
         AgentRunner.startOnThread(runner);
         return new ClusterGateway(agent, runner);
     }

@@ -179,7 +179,7 @@ public final class ClusterImport
                 name -> Files.newInputStream(scratch.resolve("snapshot").resolve(name)), written));
         }
         return new Summary(Instant.EPOCH.plusNanos(state.timeNs), state.position, stateLength, state.sessions.size(),
-            state.importedTimers.size(), state.ownMessageCount, discardedBytes);
+            state.importedTimers.size(), state.ownMessages.count(), discardedBytes);
     }
 
     /** Reads Aeron's own messages, and passes on the fragments after its end marker. */

@@ -50,6 +50,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private final ClusterLink link;
     private final int memberId;
     private final long timeoutNs;
+    private final boolean isTellingLeaders;
     private final ArrayList<GatewaySession> sessions = new ArrayList<>();
     private final Long2ObjectHashMap<GatewaySession> byId = new Long2ObjectHashMap<>();
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onIngress);
@@ -61,12 +62,14 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private final Long2LongHashMap heldUpNs = new Long2LongHashMap(Long.MAX_VALUE);
     private long lastProvisionalId = GatewayProtocol.TAKEN_OVER;
     private int redirectId;
+    private boolean isWaitingForClient;
     private long nowNs;
     /** Of the message that is being read. */
     private int imageId;
 
-    GatewayAgent(final GatewayParts parts)
+    GatewayAgent(final GatewayParts parts, final boolean isTellingLeaders)
     {
+        this.isTellingLeaders = isTellingLeaders;
         this.parts = parts;
         link = new ClusterLink(parts.client, parts.identity(), this);
         memberId = parts.settings.clusterMemberId();
@@ -84,7 +87,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             failure = thrown;
             parts.errors.onError(thrown);
-            throw new AgentTerminationException(true);
+            throw new AgentTerminationException();
         }
     }
 
@@ -96,7 +99,9 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             workCount += parts.ingress.get(i).controlledPoll(assembler, FRAGMENT_LIMIT);
         }
-        workCount += link.poll();
+        // The members then hold the service back, as Aeron's back pressure does.
+        workCount += isWaitingForClient ? 0 : link.poll();
+        isWaitingForClient = false;
         if (null != link.problem() || parts.aeron.isClosed())
         {
             throw new IllegalStateException("the gateway stops: " +
@@ -107,6 +112,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             final GatewaySession session = sessions.get(i);
             workCount += session.flush(nowNs) + advance(session);
+            isWaitingForClient |= session.isCatchingUp(nowNs);
             openCount += State.OPEN == session.state ? 1 : 0;
         }
         sessionCount = openCount;
@@ -173,11 +179,11 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private GatewaySession find(final long id, final long term)
     {
         final GatewaySession session = byId.get(id);
-        if (null == session || State.OPEN != session.state || term != session.term)
+        if (null == session || State.OPEN != session.state || !session.accept(term))
         {
             return null;
         }
-        session.imageId = imageId;
+        session.imageId = term == session.term ? imageId : session.imageId;
         return session;
     }
 
@@ -473,6 +479,17 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             session.begin(index, nowNs);
             session.imageId = GatewaySession.NO_IMAGE;
             session.sendNewLeader();
+        }
+        else if (GatewayProtocol.LISTED == event.correlationId() && State.OPEN == session.state)
+        {
+            if (isTellingLeaders && index > session.term)
+            {
+                // The client closes its publication, and makes another.
+                session.term = index;
+                session.imageId = GatewaySession.NO_IMAGE;
+                session.activeNs = nowNs;
+                session.sendNewLeader();
+            }
         }
         else if (isTakenOver)
         {

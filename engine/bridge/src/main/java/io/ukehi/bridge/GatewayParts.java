@@ -121,9 +121,11 @@ final class GatewayParts implements AutoCloseable
         if (null == aeron)
         {
             Aeron.Context context = new Aeron.Context().aeronDirectoryName(settings.aeronDirectoryName());
-            if (!NamedDirectory.isActive(settings.aeronDirectoryName()))
+            final boolean hasIpc = channel.isIpc() || settings.isIpcIngressAllowed();
+            if (!(hasIpc && NamedDirectory.isActive(settings.aeronDirectoryName()) ||
+                BridgeDriver.isToShare(settings.aeronDirectoryName())))
             {
-                if (channel.isIpc() || settings.isIpcIngressAllowed())
+                if (hasIpc)
                 {
                     throw new IllegalArgumentException("ingress by IPC needs the clients' media driver, and none " +
                         "runs in " + settings.aeronDirectoryName() + ": start it first, or name its directory");

@@ -15,6 +15,7 @@ import io.aeron.cluster.codecs.NewLeaderEventEncoder;
 import io.aeron.cluster.codecs.SessionEventEncoder;
 import io.aeron.exceptions.AeronException;
 import io.aeron.security.SessionProxy;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -30,6 +31,9 @@ final class GatewaySession implements SessionProxy
 
     /** From so many bytes on the gateway takes no messages of this client, which would cause more. */
     private static final int SLOW_LENGTH = 1024 * 1024;
+
+    /** The gateway waits only for a client that reads {@link #SLOW_LENGTH} bytes within this time. */
+    private static final long PACE_NS = TimeUnit.SECONDS.toNanos(2);
 
     enum State
     {
@@ -51,7 +55,7 @@ final class GatewaySession implements SessionProxy
     State state = State.CONNECTING;
     /** Negative until the cluster has opened the session. */
     long id;
-    /** Changes when a gateway takes the session over. Messages with another one were sent before that. */
+    /** Rises when a gateway takes the session over, or tells the client of a new leader. */
     long term;
     long correlationId;
     byte[] principal;
@@ -72,6 +76,11 @@ final class GatewaySession implements SessionProxy
     private final ExpandableRingBuffer.MessageConsumer sender =
         (buffer, offset, length, next) -> publish(buffer, offset, length);
     private final ExpandableArrayBuffer event = new ExpandableArrayBuffer();
+    /** Messages with a lower term are dropped. */
+    private long oldestTerm;
+    /** The bytes of the backlog that the client has read since {@link #paceNs}. */
+    private int paceLength;
+    private long paceNs;
     private long registrationId;
     private ExclusivePublication publication;
 
@@ -103,7 +112,25 @@ final class GatewaySession implements SessionProxy
     {
         state = State.OPEN;
         term = newTerm;
+        oldestTerm = newTerm;
         activeNs = nowNs;
+    }
+
+    /**
+     * Whether a message with this term counts. What the client has sent before it heard of a new leader counts until
+     * something later arrives, so the messages stay in order, and few are lost.
+     */
+    boolean accept(final long ofMessage)
+    {
+        final boolean isAccepted = ofMessage >= oldestTerm && ofMessage <= term;
+        oldestTerm = isAccepted ? ofMessage : oldestTerm;
+        return isAccepted;
+    }
+
+    /** Whether the client is far behind, but reads fast enough that the gateway waits for it. */
+    boolean isCatchingUp(final long nowNs)
+    {
+        return backlog.size() >= MAX_BACKLOG_LENGTH / 2 && State.OPEN == state && nowNs - paceNs < PACE_NS;
     }
 
     boolean isConnected()
@@ -136,7 +163,14 @@ final class GatewaySession implements SessionProxy
             }
         }
         final boolean wasSlow = isSlow();
-        if (null == publication || 0 == backlog.consume(sender, Integer.MAX_VALUE))
+        final int readLength = null == publication ? 0 : backlog.consume(sender, Integer.MAX_VALUE);
+        paceLength += readLength;
+        if (!wasSlow || paceLength >= SLOW_LENGTH)
+        {
+            paceLength = 0;
+            paceNs = nowNs;
+        }
+        if (0 == readLength)
         {
             return 0;
         }

@@ -3,6 +3,7 @@ package io.ukehi.bridge;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
@@ -28,13 +29,13 @@ import org.agrona.DirectBuffer;
  * UkehiClient}, each command is a message to the service, the service's messages arrive by {@code receive}, and the
  * session begins with the first command. A command of the embedding program is a message without a session.
  * <p>
- * The node's thread calls the service. Only {@code onTakeSnapshot}, and {@code onStart} with a long snapshot, run on
- * another thread, never at the same time as another call. An exception of the service goes to the error handler, and
- * the next message follows. An {@link Error}, an {@code AgentTerminationException} and a failed start stop the node.
+ * The node's thread makes all calls of the service. An exception of the service goes to the error handler, and the next
+ * message follows. An {@link Error}, an {@code AgentTerminationException} and a failed start stop the node.
  * <p>
- * Each member runs the service's timers, its closing of sessions and its messages to itself independently. So these
- * must not depend on the role or a local clock; messages to clients may. Members take snapshots at different entries,
- * so {@code onTakeSnapshot} must neither change the state nor send.
+ * As in Aeron Cluster, the leader decides on timers, on the closing of sessions and on the service's messages to
+ * itself; all sessions end when all members start again; and members take a snapshot only when an operator or a
+ * setting asks for one. Members take snapshots at different entries, so {@code onTakeSnapshot} must neither change the
+ * state nor send.
  */
 public final class ServiceBridge implements StateMachine
 {
@@ -44,7 +45,9 @@ public final class ServiceBridge implements StateMachine
     private final ServiceHost host;
     private final BridgeState state;
     private final SessionRouter sessions;
+    private final LeaderDecisions decisions;
     private boolean hasSnapshots = true;
+    private boolean hasSnapshotThread;
     /** Null unless a snapshot is being loaded. */
     private SnapshotFeeder feeder;
 
@@ -59,24 +62,32 @@ public final class ServiceBridge implements StateMachine
      *
      * @param memberId the id of the node. Aeron counts from 0, so the service sees one less.
      * @param factory  creates a new service at each call. A running member replaces its service when it gets a snapshot
-     *                 from the leader, and calls {@code onTerminate} of the old one.
+     *                 from the leader, and calls {@code onTerminate} of the old one. An object that was started before
+     *                 stops the node.
      * @param context  the settings, of which the service gets a copy. The bridge uses their error handler, termination
      *                 hook, version and version validator, the term buffer length and MTU of their snapshot channel,
-     *                 and their Aeron client. Without a client, the bridge uses the media driver in the context's
-     *                 directory, or starts its own.
+     *                 and their Aeron client. Without a client, the bridge starts its own media driver, unless one runs
+     *                 in a directory that the context or {@code aeron.dir} names.
      */
     public ServiceBridge(
         final int memberId,
         final Supplier<? extends ClusteredService> factory,
         final ClusteredServiceContainer.Context context)
     {
+        AeronVersions.checkWithCluster();
         if (memberId < 1)
         {
             throw new IllegalArgumentException("the ids of Ukehi's members begin with 1: " + memberId);
         }
+        if (0 != context.serviceId())
+        {
+            throw new IllegalArgumentException("the context has the serviceId " + context.serviceId() + ", but a " +
+                "cluster of Ukehi runs one service: combine the services in one, or give each its own cluster");
+        }
         state = new BridgeState();
         host = new ServiceHost(memberId - 1, Objects.requireNonNull(factory, "factory"), context.clone(), state);
         sessions = new SessionRouter(host, state);
+        decisions = new LeaderDecisions(host, state, sessions);
     }
 
     /**
@@ -120,11 +131,44 @@ public final class ServiceBridge implements StateMachine
     /**
      * Adds the service's messages to clients to the digest. The simulator and the test kit then find a service that is
      * not deterministic, or whose snapshot leaves something out. The service must send the same bytes on all members,
-     * also as a follower. Either all members of a cluster use this from their first start on, or none does.
+     * also as a follower. Either all members of a cluster use this from their first start on, or none does. Real
+     * members compare their digests when they take snapshots at the same entry, so set {@code ukehi.snapshot.entries}.
      */
     public ServiceBridge compareMessages()
     {
         host.isComparingMessages = true;
+        return this;
+    }
+
+    /**
+     * Lets sessions outlive an import and a restart of all members. The service then gets no {@code onSessionOpen} for
+     * the sessions of a snapshot, so it must find them in {@code onStart}, by {@code Cluster.clientSessions()}.
+     */
+    public ServiceBridge keepSessions()
+    {
+        decisions.isKeepingSessions = true;
+        return this;
+    }
+
+    /**
+     * Makes each member run the service's timers, its closing of sessions and its messages to itself on its own, as
+     * release 0.3.0 does. A cancelled timer then never fires, and no message follows the closing of its session. But
+     * these calls must not depend on the role or on a local clock. This includes {@link #keepSessions()}. All members
+     * must use it from their first start or their upgrade on, because a cluster cannot return to it.
+     */
+    public ServiceBridge decideOnEveryMember()
+    {
+        decisions.isWanted = false;
+        return this;
+    }
+
+    /**
+     * Calls {@code onTakeSnapshot} on a thread of its own, so that the node goes on with its heartbeats and its log
+     * during a long snapshot. No other call of the service runs at the same time.
+     */
+    public ServiceBridge snapshotOnOwnThread()
+    {
+        hasSnapshotThread = true;
         return this;
     }
 
@@ -146,6 +190,11 @@ public final class ServiceBridge implements StateMachine
         if (services instanceof final EngineServices engine)
         {
             engine.allowUnequalMessages();
+            engine.paceBy(state::isGateway);
+            // Nothing shows that the snapshot restores the service, and Aeron Cluster has perhaps never asked for one.
+            engine.omitDefaultSnapshots();
+            host.scratchDirectoryName = engine.scratchDirectoryName();
+            decisions.open(engine);
         }
         host.open(services);
     }
@@ -155,6 +204,7 @@ public final class ServiceBridge implements StateMachine
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
         host.onEntry(header.clusterTimeNs());
+        decisions.onUse();
         sessions.onCommand(header, buffer, offset, length, reply);
         sessions.afterEvents();
     }
@@ -166,7 +216,8 @@ public final class ServiceBridge implements StateMachine
         if (ServiceHost.OWN_TIMER == timerId)
         {
             host.deliverOwnMessages();
-            sessions.onOwnTimer();
+            sessions.endOrphans();
+            sessions.watchOrphans();
         }
         else
         {
@@ -190,6 +241,7 @@ public final class ServiceBridge implements StateMachine
         sessions.listSessions();
         host.onNewTerm(header);
         sessions.onNewTerm();
+        decisions.onNewTerm(header.index());
         sessions.afterEvents();
     }
 
@@ -208,7 +260,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public SnapshotTask onTakeSnapshot()
     {
-        return hasSnapshots ? new SnapshotTaker(host, state) : null;
+        return hasSnapshots ? new SnapshotTaker(host, state, hasSnapshotThread) : null;
     }
 
     @Override
@@ -216,6 +268,7 @@ public final class ServiceBridge implements StateMachine
     {
         dropService();
         state.clear();
+        decisions.onUse();
         feeder = new SnapshotFeeder(host, state);
         return feeder;
     }

@@ -1,7 +1,5 @@
 package io.ukehi.bridge;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.aeron.Aeron;
 import io.aeron.DirectBufferVector;
 import io.aeron.Image;
@@ -14,17 +12,16 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
-import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.aeron.protocol.HeaderFlyweight;
+import io.ukehi.internal.aeron.AeronInternals;
 import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -32,17 +29,19 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.ExpandableRingBuffer;
 import org.agrona.LangUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.SemanticVersion;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Holds the service, calls it as Aeron's container does, and is the {@link Cluster} that it calls. The node's thread
@@ -55,15 +54,21 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
 
     private static final int FRAME = DataHeaderFlyweight.HEADER_LENGTH;
     private static final int HEADER = AeronCluster.SESSION_HEADER_LENGTH;
-    private static final int POSITION_BITS = 30;
 
-    /** Sessions that the service has asked to close in the present entry. */
-    final ArrayDeque<BridgeSession> closing = new ArrayDeque<>();
+    /** The bridge warns after each so many bytes of log without a snapshot. */
+    private static final long LONG_LOG_LENGTH = 4L << 30;
+
+    /** A place in the service's context that only Aeron's container fills, as a NullPointerException names it. */
+    private static final Pattern MISSING =
+        Pattern.compile("ClusteredServiceContainer\\$Context\\.(\\w+)\\(\\)\" is null");
+
     boolean isComparingMessages;
     int maxMessageLength = 1000 * 1024;
     /** Whether the service takes or loads a snapshot. Nothing else calls it meanwhile. */
     boolean isLent;
     Services services;
+    /** Null if the node has none. */
+    String scratchDirectoryName;
     private final int memberId;
     private final Supplier<? extends ClusteredService> factory;
     private final ClusteredServiceContainer.Context context;
@@ -72,15 +77,12 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     private final Outgoing outgoing;
     private final Collection<ClientSession> sessions;
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy();
-    /** A message as it would lie in Aeron's log. A copy, because services write into it, or ask for its array. */
-    private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
-    private final Header header = new Header(0, POSITION_BITS).buffer(message);
+    private final LogMessage message = new LogMessage();
     private final ExpandableArrayBuffer egress = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder messageHeader = new MessageHeaderEncoder();
     private final SessionMessageHeaderEncoder sessionHeader = new SessionMessageHeaderEncoder();
-    private final ExpandableRingBuffer.MessageConsumer ownMessageTaker = this::takeOwnMessage;
     private final Runnable claimsFinisher;
-    private int messageLength;
+    private long warningPosition = LONG_LOG_LENGTH;
     /** Null before its start. */
     private ClusteredService service;
     private boolean hasBackgroundWork;
@@ -117,16 +119,25 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     void start(final Image snapshot)
     {
         if (null != snapshot && 0 != state.appVersion &&
-            !context.appVersionValidator().isVersionCompatible(context.appVersion(), state.appVersion))
+            !AeronInternals.isVersionCompatible(context, context.appVersion(), state.appVersion))
         {
             throw new ClusterException("the service has version " + SemanticVersion.toString(context.appVersion()) +
                 ", which does not fit the snapshot's " + SemanticVersion.toString(state.appVersion) +
                 ": set appVersion in the bridge's context as you did in Aeron Cluster");
         }
         final ClusteredService made = Objects.requireNonNull(factory.get(), "the factory of services returned null");
+        StartedServices.add(made);
+        onSnapshot();
         context.clusteredService(made);
         role = Role.FOLLOWER;
-        made.onStart(this, snapshot);
+        try
+        {
+            made.onStart(this, snapshot);
+        }
+        catch (final NullPointerException ex)
+        {
+            LangUtil.rethrowUnchecked(explained(ex));
+        }
         hasBackgroundWork = Stream.of(made.getClass().getMethods()).anyMatch(method ->
             "doBackgroundWork".equals(method.getName()) && ClusteredService.class != method.getDeclaringClass());
         service = made;
@@ -142,13 +153,25 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         {
             start(null);
         }
-        final Role wanted = leadingTerm == state.term ? Role.LEADER : Role.FOLLOWER;
+        final Role wanted = isLeading() ? Role.LEADER : Role.FOLLOWER;
         if (wanted != role)
         {
             role = wanted;
             guarded(() -> service.onRoleChange(wanted));
         }
         return service;
+    }
+
+    /** Whether this node leads in the term of the present entry. */
+    boolean isLeading()
+    {
+        return leadingTerm == state.term;
+    }
+
+    /** The service has written or loaded a snapshot. */
+    void onSnapshot()
+    {
+        warningPosition = state.position + LONG_LOG_LENGTH;
     }
 
     void onRole(final boolean isLeader, final long term)
@@ -204,6 +227,13 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     {
         service();
         state.timeNs = clusterTimeNs;
+        if (state.position >= warningPosition)
+        {
+            warningPosition += LONG_LOG_LENGTH;
+            context.errorHandler().onError(new ClusterException("the log has grown by " + (LONG_LOG_LENGTH >> 30) +
+                " GiB without a snapshot, and will fill the disk: run \"ukehi snapshot\" from time to time, or set " +
+                "ukehi.snapshot.entries", AeronException.Category.WARN));
+        }
     }
 
     void onNewTerm(final CommandHeader entry)
@@ -251,54 +281,51 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     /** @param session null for a message of the service itself, or of the embedding program. */
     void onMessage(final BridgeSession session, final DirectBuffer buffer, final int offset, final int length)
     {
-        take(buffer, offset, length);
-        deliver(session);
-    }
-
-    /** Delivers the messages that the service has sent to itself before this entry. */
-    void deliverOwnMessages()
-    {
-        for (int left = state.ownMessageCount; left > 0; left--)
-        {
-            state.ownMessages.consume(ownMessageTaker, 1);
-            state.onOwnMessageTaken(messageLength);
-            deliver(null);
-        }
-        scheduleOwnMessages();
-    }
-
-    private boolean takeOwnMessage(final DirectBuffer buffer, final int offset, final int length, final int next)
-    {
-        take(buffer, offset, length);
-        return true;
-    }
-
-    private void take(final DirectBuffer buffer, final int offset, final int length)
-    {
-        message.putBytes(FRAME + HEADER, buffer, offset, length);
-        messageLength = length;
-    }
-
-    private void deliver(final BridgeSession session)
-    {
-        message.putInt(DataHeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, FRAME + HEADER + messageLength, LITTLE_ENDIAN);
-        message.putByte(DataHeaderFlyweight.FLAGS_FIELD_OFFSET, FrameDescriptor.UNFRAGMENTED);
-        message.putShort(DataHeaderFlyweight.TYPE_FIELD_OFFSET, (short)HeaderFlyweight.HDR_TYPE_DATA, LITTLE_ENDIAN);
-        message.putInt(
-            DataHeaderFlyweight.TERM_ID_FIELD_OFFSET, (int)(state.position >>> POSITION_BITS), LITTLE_ENDIAN);
-        message.putInt(DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET,
-            (int)state.position & (1 << POSITION_BITS) - 1, LITTLE_ENDIAN);
-        putSessionHeader(message, FRAME, null == session ? Aeron.NULL_VALUE : session.id());
-        beginEvent(messageLength);
+        final UnsafeBuffer frame = message.put(buffer, offset, length, state.position);
+        putSessionHeader(frame, FRAME, null == session ? Aeron.NULL_VALUE : session.id());
+        beginEvent(length);
         try
         {
-            service.onSessionMessage(session, time(), message, FRAME + HEADER, messageLength, header);
+            service.onSessionMessage(session, time(), frame, FRAME + HEADER, length, message.header);
         }
         catch (final Exception ex)
         {
             onError(ex);
         }
         endEvent();
+    }
+
+    /** Delivers the messages that the service has sent to itself before this entry, while no leader decides. */
+    void deliverOwnMessages()
+    {
+        for (int left = state.ownMessages.count(); left > 0; left--)
+        {
+            onOwnMessage(0, null, 0, 0);
+        }
+        scheduleOwnMessages();
+    }
+
+    /**
+     * Delivers a message that the service has sent to itself, and forgets this member's copy of it.
+     *
+     * @param buffer null if the message is that copy.
+     */
+    void onOwnMessage(final long stamp, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final boolean hasCopy = state.ownMessages.take(stamp);
+        if (null != buffer)
+        {
+            onMessage(null, buffer, offset, length);
+        }
+        else if (hasCopy)
+        {
+            onMessage(null, state.ownMessages.last, OwnMessages.STAMP_LENGTH, state.ownMessages.lastLength);
+        }
+        else
+        {
+            throw new ClusterException("only the leader's service has sent itself a message that is longer than " +
+                "ukehi.max.command.length, so this member cannot get it: raise that setting, and replace this member");
+        }
     }
 
     private void putSessionHeader(final MutableDirectBuffer buffer, final int offset, final long sessionId)
@@ -355,7 +382,17 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         }
         // What a service does without its driver must not become a part of its state.
         driver.check();
-        context.countedErrorHandler().onError(error);
+        context.countedErrorHandler().onError(explained(error));
+    }
+
+    /** Aeron's context is a final class, so the bridge cannot refuse the call that asks for what it lacks. */
+    private static Throwable explained(final Throwable error)
+    {
+        final Matcher missing = MISSING.matcher(String.valueOf(error.getMessage()));
+        return !(error instanceof NullPointerException) || !missing.find() ? error :
+            new ClusterException("the service uses context()." + missing.group(1) + "() at " +
+            Stream.of(error.getStackTrace()).findFirst().map(String::valueOf).orElse("some place") + ", which only " +
+            "Aeron's container provides: set it in the context that you give to the ServiceBridge", error);
     }
 
     private void checkInEvent()
@@ -363,7 +400,8 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         if (!isInEvent)
         {
             throw new ClusterException("a service may send messages, set timers and close sessions only while it " +
-                "handles a message, a timer, a session's beginning or end, or a new term");
+                "handles a message, a timer, a session's beginning or end, or a new term: move this call there, for " +
+                "example into onNewLeadershipTermEvent");
         }
     }
 
@@ -407,15 +445,15 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     public void send(final DirectBuffer buffer, final int offset, final int length)
     {
         state.addOwnMessage(buffer, offset, length);
-        if (1 == state.ownMessageCount)
+        if (1 == state.ownMessages.count())
         {
             scheduleOwnMessages();
         }
     }
 
-    private void scheduleOwnMessages()
+    void scheduleOwnMessages()
     {
-        if (state.ownMessageCount > 0)
+        if (state.ownMessages.count() > 0)
         {
             setTimer(OWN_TIMER, nextEarlyDeadlineNs());
         }
@@ -432,6 +470,7 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     {
         final long deadlineNs = state.timeUnit.toNanos(deadline);
         setTimer(timerId, deadlineNs > state.timeNs ? deadlineNs : nextEarlyDeadlineNs());
+        state.onTimerSet(timerId);
     }
 
     /**
@@ -467,6 +506,7 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         if (OWN_TIMER != correlationId)
         {
             services.cancel(correlationId);
+            state.onTimerCancelled(correlationId);
         }
         return true;
     }
@@ -498,11 +538,7 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         {
             throw new ClusterException("there is no session " + clusterSessionId);
         }
-        if (!session.isClosing)
-        {
-            session.isClosing = true;
-            closing.add(session);
-        }
+        state.close(session);
         return true;
     }
 

@@ -71,6 +71,8 @@ final class SessionRouter
             host.onSessionOpen(session);
             if (session.isClosing)
             {
+                // The service refuses this client, so it must not get the command that has opened the session.
+                end(state.isDecided ? session : null, CloseReason.SERVICE_ACTION);
                 return;
             }
         }
@@ -205,9 +207,10 @@ final class SessionRouter
         }
     }
 
-    private void end(final BridgeSession session, final CloseReason reason)
+    /** Ends a session, unless it is null or has ended. */
+    void end(final BridgeSession session, final CloseReason reason)
     {
-        if (session != state.session(session.id()))
+        if (null == session || session != state.session(session.id()))
         {
             return;
         }
@@ -257,7 +260,7 @@ final class SessionRouter
         watchOrphans();
     }
 
-    void onOwnTimer()
+    void endOrphans()
     {
         for (int i = 0; i < state.sessions.size(); i++)
         {
@@ -268,14 +271,13 @@ final class SessionRouter
                 i--;
             }
         }
-        watchOrphans();
     }
 
     /** The service's own messages use the same timer. It comes earlier for them, and this is called again then. */
-    private void watchOrphans()
+    void watchOrphans()
     {
         long earliestNs = Long.MAX_VALUE;
-        for (int i = 0; i < state.sessions.size() && 0 == state.ownMessageCount; i++)
+        for (int i = 0; i < state.sessions.size() && 0 == state.ownMessages.count(); i++)
         {
             final BridgeSession session = state.sessions.get(i);
             earliestNs = BridgeSession.ORPHAN == session.owner ? Math.min(earliestNs, session.deadlineNs) : earliestNs;
@@ -286,12 +288,15 @@ final class SessionRouter
         }
     }
 
-    /** Ends the sessions that the service has closed. That waits until now, because it may be going through them. */
+    /**
+     * Ends the sessions that the service has closed, unless the leader decides on that. It waits until now, because the
+     * service may be going through them.
+     */
     void afterEvents()
     {
-        while (!host.closing.isEmpty())
+        while (!state.isDecided && !state.closing.isEmpty())
         {
-            end(host.closing.remove(), CloseReason.SERVICE_ACTION);
+            end(state.closing.removeFirst(), CloseReason.SERVICE_ACTION);
         }
     }
 }

@@ -1,32 +1,37 @@
 package io.ukehi.bridge;
 
 import io.aeron.ExclusivePublication;
-import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.cluster.client.ClusterException;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.statemachine.SnapshotLoader;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.LangUtil;
 
 /**
- * Loads a snapshot into the bridge and a new service. The service starts on the node's thread when the pipe has all of
- * its messages. If the pipe is full before that, it starts on its own thread, and the node's thread waits for room.
+ * Loads a snapshot into the bridge and a new service. The service starts on the node's thread after the last record,
+ * while another thread fills its pipe.
  */
 final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
 {
     private final ServiceHost host;
     private final BridgeState state;
+    private final Spool spool;
     private ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private int messageLength;
+    private int longestLength;
+    /** About the bytes that the messages take in the pipe. */
+    private long framedLength;
     private SnapshotPipe pipe;
-    private ServiceThread thread;
+    private volatile boolean isPipeFull;
+    private volatile boolean hasServiceReturned;
 
     SnapshotFeeder(final ServiceHost host, final BridgeState state)
     {
         this.host = host;
         this.state = state;
+        spool = new Spool(host.scratchDirectoryName);
         host.isLent = true;
     }
 
@@ -35,7 +40,8 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
     {
         if (ServiceRecords.isOne(buffer, offset, length))
         {
-            ServiceRecords.read(buffer, offset, length, this::onFragment);
+            ServiceRecords.read(buffer, offset, length, this::measure);
+            spool.write(buffer, offset, length);
         }
         else
         {
@@ -43,72 +49,34 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
         }
     }
 
-    private SnapshotPipe pipe()
+    private void measure(final DirectBuffer buffer, final int offset, final int length, final boolean isEnd)
     {
-        pipe = null == pipe ? new SnapshotPipe(host, true) : pipe;
-        return pipe;
-    }
-
-    private void onFragment(final DirectBuffer buffer, final int offset, final int length, final boolean isEnd)
-    {
-        message.putBytes(messageLength, buffer, offset, length);
-        messageLength += length;
-        if (isEnd)
-        {
-            offer(pipe().publication);
-            messageLength = 0;
-        }
-    }
-
-    private void offer(final ExclusivePublication publication)
-    {
-        if (messageLength > publication.maxMessageLength())
-        {
-            throw new ClusterException("the snapshot has a message of " + messageLength + " bytes: give the " +
-                "snapshotChannel of the bridge's context a term-length of at least eight times as much");
-        }
-        // A service may return before it has read everything.
-        while (!hasServiceReturned())
-        {
-            final long result = publication.offer(message, 0, messageLength);
-            if (result > 0)
-            {
-                return;
-            }
-            if (Publication.BACK_PRESSURED == result)
-            {
-                final Image image = pipe.image;
-                thread = null == thread ? new ServiceThread(() -> host.start(image)) : thread;
-                SnapshotPipe.pause();
-            }
-            else if (Publication.ADMIN_ACTION != result)
-            {
-                throw new ClusterException("the service's media driver is gone: " + Publication.errorString(result));
-            }
-        }
-    }
-
-    private boolean hasServiceReturned()
-    {
-        final boolean hasEnded = null != thread && thread.hasEnded();
-        if (hasEnded && null != thread.failure)
-        {
-            LangUtil.rethrowUnchecked(thread.failure);
-        }
-        return hasEnded;
+        framedLength += length + 2 * DataHeaderFlyweight.HEADER_LENGTH;
+        longestLength = Math.max(longestLength, messageLength + length);
+        messageLength = isEnd ? 0 : messageLength + length;
     }
 
     @Override
     public void onEnd()
     {
-        pipe().end();
-        if (null == thread)
+        pipe = SnapshotPipe.forLoading(host, framedLength, longestLength);
+        final HelperThread thread = new HelperThread(this::feed);
+        try
         {
+            // Services expect the end of the stream right after their last message, and some stop at an empty poll.
+            while (!isPipeFull && !thread.hasEnded())
+            {
+                SnapshotPipe.pause();
+            }
+            thread.rethrow();
             host.start(pipe.image);
         }
-        while (null != thread && !hasServiceReturned())
+        finally
         {
-            SnapshotPipe.pause();
+            hasServiceReturned = true;
+            thread.join();
+            // This explains a service that has found its snapshot too short.
+            thread.rethrow();
         }
         // A service takes a closed image for the end of its snapshot.
         if (pipe.aeron.isClosed())
@@ -118,17 +86,59 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
         close();
     }
 
+    private void feed()
+    {
+        try
+        {
+            messageLength = 0;
+            for (DirectBuffer record = spool.poll(); null != record && !hasServiceReturned; record = spool.poll())
+            {
+                ServiceRecords.read(record, 0, record.capacity(), this::onFragment);
+            }
+        }
+        finally
+        {
+            pipe.end();
+        }
+    }
+
+    private void onFragment(final DirectBuffer buffer, final int offset, final int length, final boolean isEnd)
+    {
+        message.putBytes(messageLength, buffer, offset, length);
+        messageLength += length;
+        if (isEnd)
+        {
+            offer(pipe.publication);
+            messageLength = 0;
+        }
+    }
+
+    private void offer(final ExclusivePublication publication)
+    {
+        // A service may return before it has read everything.
+        while (!hasServiceReturned)
+        {
+            final long result = publication.offer(message, 0, messageLength);
+            if (result > 0)
+            {
+                return;
+            }
+            if (Publication.BACK_PRESSURED == result)
+            {
+                isPipeFull = true;
+                SnapshotPipe.pause();
+            }
+            else if (Publication.ADMIN_ACTION != result)
+            {
+                throw new ClusterException("the service's media driver is gone: " + Publication.errorString(result));
+            }
+        }
+    }
+
     @Override
     public void close()
     {
-        if (null != thread)
-        {
-            // Some services wait for more without their idle strategy.
-            pipe.publication.close();
-            thread.stop();
-            thread = null;
-        }
-        CloseHelper.close(pipe);
+        CloseHelper.closeAll(pipe, spool);
         pipe = null;
         message = null;
         host.isLent = false;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
-import org.agrona.SystemUtil;
 import org.agrona.concurrent.AgentTerminationException;
 
 /** A stream of Aeron within this process, between the bridge and a service that writes or reads its snapshot. */
@@ -25,29 +25,47 @@ final class SnapshotPipe implements AutoCloseable
     /** The greatest that Aeron allows. */
     private static final int MAX_MTU = 65504;
 
+    /** Aeron's default for IPC. Only a long message makes a term buffer for loading longer. */
+    private static final int MAX_TERM_LENGTH = 64 * 1024 * 1024;
+
+    /** The longest frame must fit into the longest message. */
+    private static final int MIN_TERM_LENGTH = 512 * 1024;
+
+    private static final String CHANNEL = "aeron:ipc?alias=snapshot|sparse=true";
+
     final Aeron aeron;
     final ExclusivePublication publication;
     final Image image;
     private final Subscription subscription;
 
-    /**
-     * @param isForLoading whether the service reads. It may do so without an assembler, so a message that was one
-     *                     fragment must be one again.
-     */
-    SnapshotPipe(final ServiceHost host, final boolean isForLoading)
+    /** The service may ask the publication for its limits, so they are those of the context's snapshot channel. */
+    static SnapshotPipe forTaking(final ServiceHost host)
     {
-        aeron = host.aeron();
         final ChannelUri given = ChannelUri.parse(host.context().snapshotChannel());
-        final ChannelUri channel = ChannelUri.parse("aeron:ipc?alias=snapshot|sparse=true");
+        final ChannelUri channel = ChannelUri.parse(CHANNEL);
         Stream.of(CommonContext.TERM_LENGTH_PARAM_NAME, CommonContext.MTU_LENGTH_PARAM_NAME)
             .filter(given::containsKey).forEach(name -> channel.put(name, given.get(name)));
-        if (isForLoading)
-        {
-            final long termLength = SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME,
-                given.get(CommonContext.TERM_LENGTH_PARAM_NAME, "1g"));
-            // A frame must fit into the longest message, which is an eighth of a term buffer.
-            channel.put(CommonContext.MTU_LENGTH_PARAM_NAME, Long.toString(Math.min(MAX_MTU, termLength / 8)));
-        }
+        return new SnapshotPipe(host, channel);
+    }
+
+    /**
+     * The lengths depend on no setting, so that every snapshot that was written can be loaded. A service may read
+     * without an assembler, so a message that was one fragment must be one again.
+     */
+    static SnapshotPipe forLoading(final ServiceHost host, final long framedLength, final int longestLength)
+    {
+        // Half of a term buffer can be filled before the service reads, and a message may take an eighth.
+        final int termLength = BitUtil.findNextPositivePowerOfTwo(
+            Math.max(Math.clamp(4 * framedLength, MIN_TERM_LENGTH, MAX_TERM_LENGTH), 8 * longestLength));
+        final ChannelUri channel = ChannelUri.parse(CHANNEL);
+        channel.put(CommonContext.TERM_LENGTH_PARAM_NAME, Integer.toString(termLength));
+        channel.put(CommonContext.MTU_LENGTH_PARAM_NAME, Integer.toString(MAX_MTU));
+        return new SnapshotPipe(host, channel);
+    }
+
+    private SnapshotPipe(final ServiceHost host, final ChannelUri channel)
+    {
+        aeron = host.aeron();
         final int streamId = host.context().snapshotStreamId();
         publication = aeron.addExclusivePublication(channel.toString(), streamId);
         Subscription added = null;
@@ -70,7 +88,7 @@ final class SnapshotPipe implements AutoCloseable
     void end()
     {
         publication.close();
-        await(() -> Long.MAX_VALUE != image.endOfStreamPosition(), NO_ANSWER);
+        await(() -> image.isClosed() || Long.MAX_VALUE != image.endOfStreamPosition(), NO_ANSWER);
     }
 
     static void await(final BooleanSupplier condition, final String otherwise)

@@ -8,14 +8,13 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.SnapshotWriter;
-import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes a snapshot of the bridge and its service. The service writes all of it in one call, so that call has its own
- * thread. The node applies nothing meanwhile, but goes on with its heartbeats and its log.
+ * Takes a snapshot of the bridge and its service. The service writes all of it in one call, while another thread
+ * empties its pipe into a {@link Spool}. The node takes the records from there, and applies nothing until it has all.
  */
 final class SnapshotTaker implements SnapshotTask
 {
@@ -26,102 +25,161 @@ final class SnapshotTaker implements SnapshotTask
 
     private final ServiceHost host;
     private final BridgeState state;
+    private final boolean hasOwnThread;
     private final ServiceRecords records = new ServiceRecords();
-    private final ControlledFragmentHandler collector = this::onFragment;
     /** Null before the first cycle. The node also makes a task only to learn whether there are snapshots. */
-    private ArrayDeque<DirectBuffer> ownRecords;
-    private ServiceThread thread;
+    private Spool spool;
+    /** The record for which the node has had no room. */
+    private DirectBuffer next;
+    /** Runs the service's call if the node's thread does not. */
+    private HelperThread thread;
     private volatile SnapshotPipe pipe;
+    private volatile boolean hasServiceReturned;
+    private Throwable problem;
     private boolean hasReservedValue;
     private boolean hasFailed;
 
-    SnapshotTaker(final ServiceHost host, final BridgeState state)
+    SnapshotTaker(final ServiceHost host, final BridgeState state, final boolean hasOwnThread)
     {
         this.host = host;
         this.state = state;
+        this.hasOwnThread = hasOwnThread;
     }
 
     @Override
     public boolean doWork(final SnapshotWriter writer)
     {
-        if (null == ownRecords)
+        if (null == spool)
         {
-            ownRecords = new ArrayDeque<>(state.records());
-            final ClusteredService service = host.service();
-            host.isLent = true;
-            thread = new ServiceThread(() ->
-            {
-                pipe = new SnapshotPipe(host, false);
-                service.onTakeSnapshot(pipe.publication);
-            });
+            begin();
         }
-        for (; !ownRecords.isEmpty(); ownRecords.remove())
+        final long startNs = System.nanoTime();
+        while (null != thread && !thread.hasEnded())
         {
-            if (!writer.write(ownRecords.element(), 0, ownRecords.element().capacity()))
+            if (System.nanoTime() - startNs >= CYCLE_WAIT_NS)
+            {
+                return false;
+            }
+            SnapshotPipe.pause();
+        }
+        // The node removes its log after a snapshot, so it must not keep one that may lack something.
+        hasFailed = null != problem;
+        if (hasFailed)
+        {
+            host.onError(problem);
+            return false;
+        }
+        for (next = null == next ? spool.poll() : next; null != next; next = spool.poll())
+        {
+            if (!writer.write(next, 0, next.capacity()))
             {
                 return false;
             }
         }
-        final long startNs = System.nanoTime();
-        while (System.nanoTime() - startNs < CYCLE_WAIT_NS && (!records.isFull() || records.flush(writer)))
+        host.onSnapshot();
+        return true;
+    }
+
+    private void begin()
+    {
+        final ClusteredService service = host.service();
+        spool = new Spool(host.scratchDirectoryName);
+        state.records().forEach(record -> spool.write(record, 0, record.capacity()));
+        host.isLent = true;
+        if (hasOwnThread)
         {
-            final boolean hasEnded = thread.hasEnded();
-            if (!poll(collector))
+            thread = new HelperThread(() -> capture(service));
+        }
+        else
+        {
+            capture(service);
+        }
+    }
+
+    private void capture(final ClusteredService service)
+    {
+        try
+        {
+            pipe = SnapshotPipe.forTaking(host);
+            final HelperThread drain = new HelperThread(this::drain);
+            try
             {
-                if (hasEnded)
+                service.onTakeSnapshot(pipe.publication);
+            }
+            finally
+            {
+                hasServiceReturned = true;
+                drain.join();
+            }
+            drain.rethrow();
+            checkWhole();
+        }
+        catch (final Throwable thrown)
+        {
+            problem = thrown;
+        }
+    }
+
+    private void drain()
+    {
+        try
+        {
+            pollToEnd(this::onFragment);
+            records.flush(spool);
+        }
+        finally
+        {
+            // After a failure here, the service would otherwise wait for room for ever.
+            pollToEnd((buffer, offset, length, header) -> Action.CONTINUE);
+        }
+    }
+
+    private void pollToEnd(final ControlledFragmentHandler handler)
+    {
+        while (true)
+        {
+            final boolean isLast = hasServiceReturned;
+            // The image also moves over padding, for which the handler is not called.
+            final long before = pipe.image.position();
+            pipe.image.controlledPoll(handler, FRAGMENT_LIMIT);
+            if (pipe.image.position() == before)
+            {
+                if (isLast)
                 {
-                    return isWhole() && records.flush(writer);
+                    return;
                 }
                 SnapshotPipe.pause();
             }
         }
-        return false;
-    }
-
-    /** Returns whether the image has moved, which it also does over padding. */
-    private boolean poll(final ControlledFragmentHandler handler)
-    {
-        final SnapshotPipe open = pipe;
-        if (null == open)
-        {
-            return false;
-        }
-        final long before = open.image.position();
-        open.image.controlledPoll(handler, FRAGMENT_LIMIT);
-        return open.image.position() != before;
     }
 
     private Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
     {
         hasReservedValue |= 0 != header.reservedValue();
         records.add(buffer, offset, length, 0 != (header.flags() & FrameDescriptor.END_FRAG_FLAG));
-        return records.isFull() ? Action.BREAK : Action.CONTINUE;
+        if (records.isFull())
+        {
+            records.flush(spool);
+        }
+        return Action.CONTINUE;
     }
 
-    /** The node removes its log after a snapshot, so it must not keep one that may lack something. */
-    private boolean isWhole()
+    private void checkWhole()
     {
-        Throwable problem = thread.failure;
-        if (null == problem && pipe.publication.position() != pipe.image.position())
+        if (pipe.publication.position() != pipe.image.position())
         {
-            problem = new ClusterException("the snapshot is given up, because its publication was closed or a claim " +
+            throw new ClusterException("the snapshot is given up, because its publication was closed or a claim " +
                 "was not committed");
         }
-        if (null == problem && 0 == pipe.image.position())
+        if (0 == pipe.image.position())
         {
-            problem = new ClusterException("the service has written nothing into its snapshot, so the node keeps its " +
+            throw new ClusterException("the service has written nothing into its snapshot, so the node keeps its " +
                 "log. Write at least one message, or use ServiceBridge.withoutSnapshots()");
         }
-        if (null == problem && hasReservedValue)
+        if (hasReservedValue)
         {
-            problem = new ClusterException(ServiceRecords.NO_RESERVED_VALUE);
+            throw new ClusterException(ServiceRecords.NO_RESERVED_VALUE);
         }
-        hasFailed = null != problem;
-        if (hasFailed)
-        {
-            host.onError(problem);
-        }
-        return !hasFailed;
     }
 
     @Override
@@ -134,23 +192,33 @@ final class SnapshotTaker implements SnapshotTask
     @Override
     public void close()
     {
-        if (null == thread)
+        if (null == spool)
         {
             return;
         }
         try
         {
-            while (!thread.hasEnded())
+            while (null != thread && !thread.hasEnded())
             {
-                SnapshotPipe.await(() -> poll((buffer, offset, length, header) -> Action.CONTINUE) || thread.hasEnded(),
+                final long before = progress();
+                SnapshotPipe.await(() -> progress() != before || thread.hasEnded(),
                     "the service does not return from onTakeSnapshot");
             }
         }
         finally
         {
-            thread.stop();
-            CloseHelper.close(pipe);
+            if (null != thread)
+            {
+                thread.stop();
+            }
+            hasServiceReturned = true;
+            CloseHelper.closeAll(pipe, spool);
             host.isLent = false;
         }
+    }
+
+    private long progress()
+    {
+        return null == pipe ? 0 : pipe.image.position();
     }
 }

@@ -94,6 +94,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         config.newIdentity = 1;
         config.keys = KEYS;
+        config.maxCommandLength = MAX_LENGTH;
         config.heartbeatIntervalNs = YEAR_NS;
         config.electionTimeoutMinNs = 2 * YEAR_NS;
         config.electionTimeoutMaxNs = 3 * YEAR_NS;
@@ -109,7 +110,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             new ReplicaLimits(
                 ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
                 Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this)
-            .snapshots(snapshots, SnapshotPolicy.BY_HAND);
+            .snapshots(snapshots, SnapshotPolicy.BY_HAND).rejoining();
         replica.start();
         runUntil(() -> Role.LEADER == replica.raft().role());
     }

@@ -1,5 +1,7 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.statemachine.Decider;
+import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.statemachine.StateMachine;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -21,6 +23,9 @@ final class TakingTurns implements InvocationHandler
 
     private StateMachine active;
     private StateMachine behind;
+    /** The engine asks only one decider, which must be that of the active instance. */
+    private EngineServices engine;
+    private Decider deciderBehind;
 
     /** Replaces both instances. Returns the state machine for the replica. */
     StateMachine renew(final Supplier<? extends StateMachine> factory)
@@ -43,6 +48,12 @@ final class TakingTurns implements InvocationHandler
         records.loadInto(next);
         behind = active;
         active = next;
+        if (null != deciderBehind)
+        {
+            final Decider nextDecider = deciderBehind;
+            deciderBehind = engine.decider();
+            engine.decideBy(nextDecider);
+        }
         return records.length();
     }
 
@@ -54,6 +65,11 @@ final class TakingTurns implements InvocationHandler
             if (FOR_BOTH.contains(method.getName()))
             {
                 method.invoke(behind, args);
+                if ("onStart".equals(method.getName()) && args[0] instanceof final EngineServices services)
+                {
+                    engine = services;
+                    deciderBehind = services.decider();
+                }
             }
             return method.invoke(active, args);
         }

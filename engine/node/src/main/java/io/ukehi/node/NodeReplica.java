@@ -38,7 +38,8 @@ final class NodeReplica
             storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
             context.stateMachine(), context.parts.replicaLimits(), events)
-            .snapshots(storage.snapshots, context.parts.snapshotPolicy());
+            .snapshots(storage.snapshots, context.parts.snapshotPolicy())
+            .inNode(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,

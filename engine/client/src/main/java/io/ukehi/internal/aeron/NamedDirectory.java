@@ -45,6 +45,13 @@ public final class NamedDirectory
         return Stream.ofNullable(directory.list()).flatMap(Stream::of);
     }
 
+    /** Whether the user has chosen a directory, and not just left Aeron's default. */
+    public static boolean isChosen(final String name)
+    {
+        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
+            !CommonContext.AERON_DIR_PROP_DEFAULT.equals(name);
+    }
+
     /** Whether a driver has lately shown that it runs in a directory. */
     public static boolean isActive(final String name)
     {

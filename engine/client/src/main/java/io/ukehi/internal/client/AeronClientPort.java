@@ -90,7 +90,7 @@ public final class AeronClientPort implements ClientPort
     /** Whether Aeron's own property names a directory, or a driver runs in the default one. */
     public static boolean hasStandardDriver()
     {
-        return null != System.getProperty(CommonContext.AERON_DIR_PROP_NAME) ||
+        return NamedDirectory.isChosen(CommonContext.getAeronDirectoryName()) ||
             NamedDirectory.isActive(CommonContext.getAeronDirectoryName());
     }
 

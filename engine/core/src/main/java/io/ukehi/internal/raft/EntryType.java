@@ -57,6 +57,9 @@ public final class EntryType
     /** As {@link #NUMBERED_COMMAND}, but without the number, which is one above the sender's last. */
     public static final int NEXT_NUMBER_COMMAND = 16;
 
+    /** What the leader has decided for a bridged service of Aeron Cluster, in place of {@link #TIMER}. */
+    public static final int DECISION = 17;
+
     private EntryType()
     {
     }

@@ -1,9 +1,8 @@
 package io.ukehi.internal.replica;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import io.ukehi.codecs.client.PushRecordEncoder;
 import io.ukehi.codecs.client.StreamCode;
+import io.ukehi.internal.statemachine.PushPacing;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.PushSearch;
 import io.ukehi.internal.statemachine.Pushes;
@@ -12,6 +11,8 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The messages of the state machine to a session, or of a topic. A position is the number of a message; 0 means the
@@ -63,6 +64,7 @@ public final class PushSource implements StreamSource
         final int filterOffset;
         final DirectBuffer filter;
         final EndCheck end = new EndCheck();
+        final PushPacing.Place place = new PushPacing.Place();
         /** Index for the record of progress. */
         long progress;
         /** The last one that was sent. */
@@ -147,7 +149,13 @@ public final class PushSource implements StreamSource
             subscription.end(StreamCode.UNKNOWN, 0);
             return false;
         }
-        return send(subscription, wanted);
+        return send(subscription, wanted, nowNs);
+    }
+
+    @Override
+    public void onClosed(final StreamSubscription subscription)
+    {
+        pushes.pacing.onClosed(((Wanted)subscription.state).place);
     }
 
     private void search(final StreamSubscription subscription, final Wanted wanted)
@@ -181,7 +189,7 @@ public final class PushSource implements StreamSource
     }
 
     /** Sends as many messages as fit into one of the network. */
-    private boolean send(final StreamSubscription subscription, final Wanted wanted)
+    private boolean send(final StreamSubscription subscription, final Wanted wanted, final long nowNs)
     {
         final PushReader reader = wanted.reader;
         final int progressLength = TOPIC_WITH_PROGRESS == wanted.kind ? PushRecordEncoder.BLOCK_LENGTH : 0;
@@ -199,6 +207,13 @@ public final class PushSource implements StreamSource
             length += recordLength;
             reader.next();
             found = reader.poll();
+        }
+        if (SESSION == wanted.kind && (PushReader.MESSAGE == found || PushReader.NONE == found) &&
+            pushes.pacing.isPaced(wanted.id))
+        {
+            // The client's next credit could wait behind its commands, which in turn wait for this reader.
+            subscription.waiveCredit();
+            pushes.pacing.onRead(wanted.place, PushReader.NONE == found ? null : reader, nowNs);
         }
         if (progressLength > 0 && (length > 0 || PushReader.NONE == found && isProgressDue(subscription, wanted)))
         {

@@ -108,9 +108,9 @@ public final class Replica
         this.raft = new Raft(
             config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
-        this.gate = new SessionGate(raft, applier, pending, listener, limits.sessions(), this::isRecovering);
-        this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
         this.timers = new TimerTrigger(raft, applier, applyLimit);
+        this.gate = new SessionGate(raft, applier, pending, timers, listener, limits.sessions(), this::isRecovering);
+        this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
     }
 
     /**
@@ -135,6 +135,26 @@ public final class Replica
     {
         Invariant.check(!isStarted, "a replica knows its cluster before it starts");
         raft.cluster(memory, operator);
+        return this;
+    }
+
+    /**
+     * Tells the replica what only a node knows. Before {@link #start()}.
+     *
+     * @param scratchDirectoryName where the state machine may keep large temporary files.
+     * @param isPolicyDefault      whether nobody has set the number of entries between two snapshots.
+     */
+    public Replica inNode(final String scratchDirectoryName, final boolean isPolicyDefault)
+    {
+        applier.services().inNode(scratchDirectoryName);
+        snapshots.isPolicyDefault = isPolicyDefault;
+        return this;
+    }
+
+    /** Makes the state machine take this start for that of one member in a running cluster. */
+    public Replica rejoining()
+    {
+        applier.services().onFollowing();
         return this;
     }
 
@@ -189,7 +209,7 @@ public final class Replica
         {
             return Role.LEADER == raft.role() ? Refusal.BACK_PRESSURED.code : Refusal.NOT_LEADER.code;
         }
-        final long index = raft.propose(EntryType.COMMAND, payload, offset, length);
+        final long index = timers.proposeCommand(EntryType.COMMAND, payload, offset, length);
         if (index > 0)
         {
             pending.add(
@@ -345,6 +365,11 @@ public final class Replica
 
     private int apply()
     {
+        applier.pushes().pacing.onCycle(nowNs);
+        if (applier.isWaitingForReader())
+        {
+            return 0;
+        }
         final long commitIndex = raft.commitIndex();
         final int applied = applier.apply(
             null == snapshots ? commitIndex : snapshots.applyTo(commitIndex), applyLimit);
@@ -662,6 +687,10 @@ public final class Replica
             if (Role.LEADER != role)
             {
                 pending.putAside();
+            }
+            if (RaftListener.NO_LEADER != leaderId && memberId != leaderId)
+            {
+                applier.services().onFollowing();
             }
             applier.onRoleChange(role, term);
             listener.onRoleChange(role, term, leaderId);

@@ -48,6 +48,8 @@ final class ReplicaSnapshots
     private final SnapshotSchedule schedule;
     private final SkippedSnapshots skipped;
     private final RateLimit rate;
+    /** Whether nobody has set the number of entries between two snapshots. */
+    boolean isPolicyDefault;
     private boolean isOffered = true;
     private boolean isAsked;
     /** Whether this leader has begun to hand over leadership for the snapshot that is due. */
@@ -216,6 +218,7 @@ final class ReplicaSnapshots
 
     private boolean isDue(final Raft raft, final long nowNs)
     {
+        schedule.isCountingEntries = !isPolicyDefault || !applier.services().isWithoutDefaultSnapshots();
         hasPeers = raft.configuration().members().length > 1;
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),

@@ -58,6 +58,7 @@ public final class SessionGate
     private final CommandApplier applier;
     private final Sessions sessions;
     private final PendingProposals pending;
+    private final TimerTrigger timers;
     private final SessionListener listener;
     private final SessionLimits limits;
     private final BooleanSupplier isRecovering;
@@ -79,6 +80,7 @@ public final class SessionGate
         final Raft raft,
         final CommandApplier applier,
         final PendingProposals pending,
+        final TimerTrigger timers,
         final SessionListener listener,
         final SessionLimits limits,
         final BooleanSupplier isRecovering)
@@ -87,6 +89,7 @@ public final class SessionGate
         this.applier = applier;
         this.sessions = applier.sessions();
         this.pending = pending;
+        this.timers = timers;
         this.listener = listener;
         this.limits = limits;
         this.isRecovering = isRecovering;
@@ -307,7 +310,7 @@ public final class SessionGate
         {
             return verdict;
         }
-        final long index = raft.propose(type, payload, offset, length);
+        final long index = timers.proposeCommand(type, payload, offset, length);
         if (index > 0)
         {
             session.proposals(raft.term()).onProposed(sequence, length - BLOCK_LENGTH);

@@ -41,6 +41,7 @@ final class SnapshotSchedule
     private final LongPredicate isSkippedByLeader;
     /** Whether the next snapshot is due at once, regardless of the policy, because somebody waits for it. */
     boolean isRequested;
+    boolean isCountingEntries = true;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -87,7 +88,7 @@ final class SnapshotSchedule
             return true;
         }
         final long bytes = appliedBytes - lastBytes;
-        final boolean isByEntries = policy.entries() > 0 && 0 == index % policy.entries() &&
+        final boolean isByEntries = isCountingEntries && policy.entries() > 0 && 0 == index % policy.entries() &&
             isWorthIt(index, entries, bytes, null == newest ? 0 : wantedBytes(newest, bytes, clusterTimeNs));
         final boolean isByBytes = policy.bytes() > 0 && bytes >= policy.bytes();
         final boolean isByTime = policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();

@@ -93,6 +93,12 @@ final class StreamSubscription
         isJustAsked = true;
     }
 
+    /** From now on only the room in the client's connection limits what is sent. */
+    void waiveCredit()
+    {
+        credit = Long.MAX_VALUE;
+    }
+
     /** Whether the client has asked, and the connection has had no room for an answer since. */
     boolean isAnswerDue()
     {

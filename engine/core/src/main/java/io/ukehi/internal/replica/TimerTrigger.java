@@ -3,14 +3,19 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.entry.TimerEntryEncoder;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.raft.Role;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes the leader append an entry when a timer is due. The entry alone decides which timers fire, on every member in
- * the same way. So a superfluous entry, for example after a change of leader, has no effect.
+ * the same way. So a superfluous entry, for example after a change of leader, has no effect. For a state
+ * machine with a {@link Decider}, the entry is the leader's decision instead.
  * <p>
  * The leader waits until it has applied one such entry before it appends the next, and until it has applied the first
  * entry of its term. Until then its timers may be those of an earlier state. Duty-cycle thread; allocates nothing.
@@ -20,12 +25,17 @@ final class TimerTrigger
     /** Greatest number of timers for one entry. All of them fire in one cycle, which delays everything else. */
     private static final int LIMIT = 512;
 
+    /** Every log takes an entry of this length, whatever the longest command is. */
+    private static final int MIN_DECISION_LENGTH = 256;
+
     /** Pause after the log has refused the entry. */
     private static final long RETRY_NS = 5_000_000;
 
     private final Raft raft;
     private final CommandApplier applier;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[TimerEntryEncoder.BLOCK_LENGTH]);
+    private final ExpandableArrayBuffer decision = new ExpandableArrayBuffer();
+    private final int timerLimit;
     private long entryTerm;
     private long entryIndex;
     private boolean isRefused;
@@ -36,7 +46,8 @@ final class TimerTrigger
     {
         this.raft = raft;
         this.applier = applier;
-        new TimerEntryEncoder().wrap(entry, 0).timerLimit(Math.min(LIMIT, applyLimit));
+        timerLimit = Math.min(LIMIT, applyLimit);
+        new TimerEntryEncoder().wrap(entry, 0).timerLimit(timerLimit);
     }
 
     /** Does the work of a cycle, after committed entries were applied. Returns the number of appended entries. */
@@ -46,7 +57,10 @@ final class TimerTrigger
         {
             return 0;
         }
-        final long index = raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
+        final long index = isDeciding() ?
+            raft.propose(EntryType.DECISION, decision, 0, applier.services().decider().encode(
+            decision, Math.max(MIN_DECISION_LENGTH, raft.maxCommandLength()), timerLimit, raft.clusterTimeNs())) :
+            raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
         isRefused = index < 0;
         if (isRefused)
         {
@@ -58,10 +72,34 @@ final class TimerTrigger
         return 1;
     }
 
+    private boolean isDeciding()
+    {
+        final Decider decider = applier.services().decider();
+        return null != decider && Role.LEADER == raft.role() && (decider.isInForce() || decider.mayBegin(
+            !applier.services().isInNode() || applier.keys().terms().areSet(), raft.hasMemberWithoutKeys()));
+    }
+
+    /**
+     * Appends a command, as {@link Raft#propose} does. A command must not overtake the cluster's first decision,
+     * because before that entry each member acts on its own state machine's calls.
+     */
+    long proposeCommand(final int type, final DirectBuffer payload, final int offset, final int length)
+    {
+        final Decider decider = applier.services().decider();
+        if (null != decider && !decider.isInForce() && decider.isWanted() && Role.LEADER == raft.role() &&
+            (applier.appliedTerm() != raft.term() || isDeciding()))
+        {
+            raft.wantEntry();
+            return Refusal.BACK_PRESSURED.code;
+        }
+        return raft.propose(type, payload, offset, length);
+    }
+
     /** Time until this node should append the next entry, in nanoseconds; {@link Timers#NEVER} if it is unknown. */
     long untilNs(final long nowNs)
     {
-        final long earliestNs = applier.timers().earliestNs();
+        final long earliestNs =
+            isDeciding() && applier.services().decider().isDue() ? Long.MIN_VALUE : applier.timers().earliestNs();
         if (Timers.NEVER == earliestNs || Role.LEADER != raft.role() || applier.appliedTerm() != raft.term() ||
             entryTerm == raft.term() && applier.appliedIndex() < entryIndex)
         {

@@ -14,9 +14,10 @@ import org.agrona.DirectBuffer;
  */
 final class AppliedState
 {
-    /** Names of {@link #applyCommand} and {@link #applyTimer} in stack traces. */
+    /** Names of {@link #applyCommand}, {@link #applyTimer} and {@link #applyDecision} in stack traces. */
     static final String APPLY_COMMAND = "applyCommand";
     static final String APPLY_TIMER = "applyTimer";
+    static final String APPLY_DECISION = "applyDecision";
 
     final StateMachine stateMachine;
     /** Of the last command. */
@@ -95,6 +96,25 @@ final class AppliedState
             throw failure("onTimer", entry.index(), entry.term(), thrown);
         }
         services.close();
+    }
+
+    /** Applies the leader's decision in the present entry. Returns the number of its events. */
+    int applyDecision()
+    {
+        header.from(0, 0, null);
+        services.open();
+        try
+        {
+            return services.decider.apply(header, entry.buffer(), entry.payloadOffset(), entry.payloadLength());
+        }
+        catch (final Throwable thrown)
+        {
+            throw failure("onTimer", entry.index(), entry.term(), thrown);
+        }
+        finally
+        {
+            services.close();
+        }
     }
 
     /** The present entry is the first one of its term. */

@@ -110,7 +110,8 @@ public final class CommandApplier
     {
         return AppliedState.class.getName().equals(frame.getClassName()) &&
             (AppliedState.APPLY_COMMAND.equals(frame.getMethodName()) ||
-            AppliedState.APPLY_TIMER.equals(frame.getMethodName()));
+            AppliedState.APPLY_TIMER.equals(frame.getMethodName()) ||
+            AppliedState.APPLY_DECISION.equals(frame.getMethodName()));
     }
 
     /** Starts the state machine with an empty state. Entries follow from the first one on, or a {@link #restore}. */
@@ -176,6 +177,12 @@ public final class CommandApplier
         state.clusterTimeNs = clusterTimeNs;
         commandToken = token;
         state.unapplied.reset(index + 1);
+    }
+
+    /** What the state machine may ask of the engine. */
+    public EngineServices services()
+    {
+        return state.services;
     }
 
     /** What the members have agreed on. */
@@ -324,7 +331,8 @@ public final class CommandApplier
     /** Digest of what the engine keeps beside the state machine: sessions, messages, timers and keys. */
     public long engineDigest()
     {
-        return sessions.digest() + pushes.digest() + timers.digest() + keys.digest();
+        final long ofTimers = state.services.areTimersLocal() ? 0 : timers.digest();
+        return sessions.digest() + pushes.digest() + ofTimers + keys.digest();
     }
 
     /** As {@link StateMachine#stateSize()}. */
@@ -407,7 +415,7 @@ public final class CommandApplier
             }
             sessionApplier.onEntryEnd();
             // One short command can change much of a frozen state.
-            if (isWaitingForSnapshot())
+            if (isWaitingForSnapshot() || isWaitingForReader())
             {
                 timersLeft = 0;
             }
@@ -423,6 +431,12 @@ public final class CommandApplier
     private int lengthToEndOfEntry()
     {
         return BitUtil.align(cursor.payloadOffset() + cursor.payloadLength() - cursor.offset(), Long.BYTES);
+    }
+
+    /** Whether the next entry might drop messages that a reader still needs: see {@link PushPacing}. */
+    public boolean isWaitingForReader()
+    {
+        return pushes.pacing.isHoldingBack(pushes.limit());
     }
 
     private boolean isWaitingForSnapshot()
@@ -443,7 +457,8 @@ public final class CommandApplier
 
         sessionApplier.onTime();
         final int type = cursor.type();
-        if (CommandLayout.hasCommand(type) || EntryType.COMMAND == type || EntryType.TIMER == type)
+        if (CommandLayout.hasCommand(type) || EntryType.COMMAND == type || EntryType.TIMER == type ||
+            EntryType.DECISION == type)
         {
             checkToken();
         }
@@ -472,6 +487,7 @@ public final class CommandApplier
             case EntryType.SESSION_CLOSE -> sessionApplier.applyClose();
             case EntryType.SESSION_KEEP_ALIVE -> sessionApplier.applyKeepAlive();
             case EntryType.TIMER -> applyTimers();
+            case EntryType.DECISION -> applyDecision();
             default -> throw new UnknownEntryTypeException(index, cursor.term(), type);
         }
     }
@@ -532,6 +548,17 @@ public final class CommandApplier
             CoverageMark.MORE_TIMERS_DUE.hit();
         }
         (0 == fired ? CoverageMark.NO_TIMER_DUE : CoverageMark.TIMERS_FIRED).hit();
+        state.onEntryDone();
+        listener.onTimers();
+    }
+
+    private void applyDecision()
+    {
+        if (null == state.services.decider)
+        {
+            throw new UnknownEntryTypeException(cursor.index(), cursor.term(), EntryType.DECISION);
+        }
+        timersLeft -= state.applyDecision();
         state.onEntryDone();
         listener.onTimers();
     }

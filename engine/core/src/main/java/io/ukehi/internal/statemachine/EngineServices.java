@@ -3,6 +3,7 @@ package io.ukehi.internal.statemachine;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 
 /** The services of the engine, which the state machine may use only while an entry changes its state. */
@@ -16,6 +17,13 @@ public final class EngineServices implements Services
     private final Timers timers;
     /** Sessions that the state machine has closed in the present entry, and of whose end it was not told yet. */
     final ArrayDeque<SessionState> closing = new ArrayDeque<>();
+    /** Null unless the state machine has one. */
+    Decider decider;
+    private String scratchDirectoryName;
+    /** Only a node can have members of an older release beside it. The simulator and the test kit cannot. */
+    private boolean isInNode;
+    private boolean hasFollowed;
+    private boolean isWithoutDefaultSnapshots;
 
     EngineServices(final EntryCursor entry, final Sessions sessions, final Pushes pushes, final Timers timers)
     {
@@ -108,5 +116,74 @@ public final class EngineServices implements Services
     public void allowUnequalMessages()
     {
         pushes.mayBeUnequal = true;
+    }
+
+    /** Lets the readers of some sessions hold entries back: see {@link PushPacing}. To be called at the start. */
+    public void paceBy(final LongPredicate isPaced)
+    {
+        pushes.pacing.isPaced = isPaced;
+    }
+
+    /** Lets the leader decide on timers. To be called at the start, on every member. */
+    public void decideBy(final Decider ofStateMachine)
+    {
+        decider = ofStateMachine;
+    }
+
+    /** Null unless the state machine has one. */
+    public Decider decider()
+    {
+        return decider;
+    }
+
+    /** This member's timers, for a {@link Decider} to read. */
+    public Timers timers()
+    {
+        return timers;
+    }
+
+    /** Makes the node take only the snapshots that an operator or a setting asks for. To be called at the start. */
+    public void omitDefaultSnapshots()
+    {
+        isWithoutDefaultSnapshots = true;
+    }
+
+    public boolean isWithoutDefaultSnapshots()
+    {
+        return isWithoutDefaultSnapshots;
+    }
+
+    /** A directory for large temporary files; null if this replica has none. */
+    public String scratchDirectoryName()
+    {
+        return scratchDirectoryName;
+    }
+
+    public void inNode(final String ofScratchDirectory)
+    {
+        scratchDirectoryName = ofScratchDirectory;
+        isInNode = true;
+    }
+
+    public boolean isInNode()
+    {
+        return isInNode;
+    }
+
+    /** Whether the members may differ in their timers. The simulator compares them also before the first decision. */
+    boolean areTimersLocal()
+    {
+        return null != decider && (decider.isInForce() || !isInNode && decider.isWanted());
+    }
+
+    /** Whether another member has led since this one started, so that not all members have just started. */
+    public boolean hasFollowed()
+    {
+        return hasFollowed;
+    }
+
+    public void onFollowing()
+    {
+        hasFollowed = true;
     }
 }

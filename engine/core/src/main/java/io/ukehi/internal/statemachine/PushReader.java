@@ -221,6 +221,12 @@ public final class PushReader
         return number;
     }
 
+    /** Where the message is in the pages. */
+    long position()
+    {
+        return position;
+    }
+
     /** Number of the last message that was missed. */
     public long missedTo()
     {

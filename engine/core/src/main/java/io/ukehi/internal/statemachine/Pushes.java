@@ -46,6 +46,7 @@ public final class Pushes
     private static final long NUMBERS_PER_TERM = 1 << 28;
 
     final PushPages pages;
+    public final PushPacing pacing;
     /** In the order of their first messages, which is the same on every replica. */
     final ArrayList<PushStream> streams = new ArrayList<>();
     private final Long2ObjectHashMap<PushStream> sessions = new Long2ObjectHashMap<>();
@@ -74,6 +75,7 @@ public final class Pushes
     {
         this.maxLength = Math.min(maxLength, MAX_LENGTH);
         this.pages = new PushPages(pageLength(maxLength, minPageLength));
+        this.pacing = new PushPacing(pages);
         limit(LIMIT_DEFAULT);
     }
 

@@ -71,6 +71,29 @@ public final class Timers
         return earliestNs;
     }
 
+    /** The deadline of a timer; {@link #NEVER} if it is not pending. */
+    public long deadlineNs(final long timerId)
+    {
+        return byId.seek(timerId, Long.MIN_VALUE) && timerId == byId.first() ? byId.second() : NEVER;
+    }
+
+    /** Looks at timers without changing any. */
+    public interface Visitor
+    {
+        /** Returns whether it wants the next one. */
+        boolean onTimer(long timerId, long deadlineNs);
+    }
+
+    /** Shows at most {@code count} timers that are due at a time, in the order in which they fire. */
+    public void visitDue(final long clusterTimeNs, final int count, final Visitor visitor)
+    {
+        boolean isFound = byDeadline.seek(Long.MIN_VALUE, Long.MIN_VALUE);
+        for (int i = 0; i < count && isFound && byDeadline.first() <= clusterTimeNs; i++)
+        {
+            isFound = visitor.onTimer(byDeadline.second(), byDeadline.first()) && byDeadline.next();
+        }
+    }
+
     /** Bytes of memory that the timers have taken. */
     long memoryBytes()
     {

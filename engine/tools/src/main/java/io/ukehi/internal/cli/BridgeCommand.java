@@ -4,6 +4,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.bridge.ClusterImport;
 import io.ukehi.client.ClientContext;
+import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.cli.common.StopSignal;
@@ -44,6 +45,7 @@ final class BridgeCommand
             throw new IllegalStateException("this command needs the jars of aeron-cluster and aeron-archive, which " +
                 "are not on the class path");
         }
+        AeronVersions.checkWithCluster();
     }
 
     @Command(
@@ -69,13 +71,20 @@ final class BridgeCommand
             description = "The id of this gateway in --ingress. Default: the first.")
         private Integer member;
 
+        @Option(
+            names = "--hide-leader-changes",
+            description = "Sends clients no onNewLeader when Ukehi's leader changes. They then lose no message, if " +
+                "the service answers on all members and not only as leader.")
+        private boolean isHiding;
+
         @Override
         public Integer call() throws InterruptedException
         {
             checkJars();
             final ClientContext client = cluster.given();
             try (StopSignal stop = new StopSignal();
-                ClusterGateway gateway = ClusterGateway.launch(GatewaySettings.of(ingress, member), client))
+                ClusterGateway gateway = ClusterGateway.launch(GatewaySettings.of(ingress, member), client,
+                    isHiding ? ClusterGateway.LeaderChanges.HIDDEN : ClusterGateway.LeaderChanges.TOLD))
             {
                 String told = "";
                 String advice = ADVICE + PORTS;

@@ -1,7 +1,9 @@
 package io.ukehi.bridge;
 
-/** Runs one long call of the service, while the node's thread moves the bytes of the snapshot. */
-final class ServiceThread
+import org.agrona.LangUtil;
+
+/** Runs one side of a snapshot's pipe, while the thread that has made it runs the other. */
+final class HelperThread
 {
     private static final long STOP_TIMEOUT_MS = 5000;
 
@@ -9,7 +11,7 @@ final class ServiceThread
     volatile Throwable failure;
     private final Thread thread;
 
-    ServiceThread(final Runnable call)
+    HelperThread(final Runnable call)
     {
         thread = Thread.ofPlatform().name("ukehi-service-snapshot").daemon().start(() ->
         {
@@ -30,10 +32,24 @@ final class ServiceThread
         return !thread.isAlive();
     }
 
-    /** Interrupts the call, and gives it some time to end. */
+    /** Waits for a call of the bridge that is about to end, also if the caller is interrupted. */
+    void join()
+    {
+        while (!hasEnded())
+        {
+            await();
+        }
+    }
+
+    /** Interrupts a call of the service, and gives it some time to end. */
     void stop()
     {
         thread.interrupt();
+        await();
+    }
+
+    private void await()
+    {
         boolean isInterrupted = Thread.interrupted();
         try
         {
@@ -46,6 +62,15 @@ final class ServiceThread
         if (isInterrupted)
         {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Throws what the call has thrown, if anything. */
+    void rethrow()
+    {
+        if (null != failure)
+        {
+            LangUtil.rethrowUnchecked(failure);
         }
     }
 }

@@ -1,0 +1,272 @@
+package io.ukehi.bridge;
+
+import io.aeron.cluster.client.ClusterException;
+import io.aeron.cluster.codecs.CloseReason;
+import io.ukehi.internal.statemachine.Decider;
+import io.ukehi.internal.statemachine.EngineServices;
+import io.ukehi.internal.statemachine.Timers;
+import io.ukehi.statemachine.CommandHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableRingBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Lets the leader decide which timers fire, which messages the service gets from itself, and which sessions close, as
+ * Aeron's consensus module does. Each member remembers what its own service has asked for, so that it can decide when
+ * it leads. A decision is the service's position when the leader made it (8), and then events, all little-endian:
+ * <pre>
+ *   1 timer     kind (4) | id (8) | deadline in nanoseconds (8)
+ *   2 message   kind (4) | position at which it was sent (8) | length (4) | bytes
+ *   3 closing   kind (4) | session id (8) | Aeron's reason (4)
+ * </pre>
+ * A message that is too long for an entry has the length -1 and no bytes, and each member takes its own copy.
+ * <p>
+ * Before the first decision of a cluster, each member runs these events itself, as release 0.3.0 does. So a log of that
+ * release means what it meant there. The path of an event allocates nothing.
+ */
+final class LeaderDecisions implements Decider
+{
+    private static final int TIMER = 1;
+    private static final int MESSAGE = 2;
+    private static final int CLOSING = 3;
+    private static final int OWN_COPY = -1;
+    private static final int ID_OFFSET = Integer.BYTES;
+    private static final int VALUE_OFFSET = ID_OFFSET + Long.BYTES;
+    private static final int TIMER_LENGTH = VALUE_OFFSET + Long.BYTES;
+    private static final int HEAD_LENGTH = VALUE_OFFSET + Integer.BYTES;
+
+    /** A decision takes no further event after so many bytes. */
+    private static final int FULL_LENGTH = 64 * 1024;
+
+    /** No command precedes this index: an import has its snapshot at index 1, and its members at index 2. */
+    private static final long FIRST_TERM_INDEX = 3;
+
+    boolean isWanted = true;
+    boolean isKeepingSessions;
+    private final ServiceHost host;
+    private final BridgeState state;
+    private final SessionRouter sessions;
+    /** Sessions from before the start of all members, which this leader ends. */
+    private final ArrayList<BridgeSession> outlived = new ArrayList<>();
+    private final Timers.Visitor timerEncoder = this::encodeTimer;
+    private final ExpandableRingBuffer.MessageConsumer messageEncoder = this::encodeMessage;
+    private final Predicate<BridgeSession> isEnded;
+    /** Null if a program calls the bridge with other services than the engine's. */
+    private EngineServices engine;
+    /** Whether the cluster is known to have had no command, so that it is not in an upgrade from release 0.3.0. */
+    private boolean isUnused;
+    private boolean hasLed;
+    private MutableDirectBuffer out;
+    private int outLength;
+    private int maxOutLength;
+
+    LeaderDecisions(final ServiceHost host, final BridgeState state, final SessionRouter sessions)
+    {
+        this.host = host;
+        this.state = state;
+        this.sessions = sessions;
+        isEnded = session -> session != state.session(session.id());
+    }
+
+    void open(final EngineServices ofEngine)
+    {
+        engine = ofEngine;
+        engine.decideBy(this);
+    }
+
+    /** As in Aeron Cluster, a leader that was elected at its start ends all sessions. */
+    void onNewTerm(final long index)
+    {
+        isUnused |= index <= FIRST_TERM_INDEX;
+        outlived.clear();
+        if (host.isLeading() && !hasLed && null != engine && !engine.hasFollowed() && isWanted && !isKeepingSessions)
+        {
+            outlived.addAll(state.sessions);
+        }
+        hasLed |= host.isLeading();
+    }
+
+    /** The service gets a command, or a snapshot that may contain some. */
+    void onUse()
+    {
+        isUnused = false;
+    }
+
+    @Override
+    public boolean isWanted()
+    {
+        return isWanted;
+    }
+
+    @Override
+    public boolean isInForce()
+    {
+        return state.isDecided;
+    }
+
+    @Override
+    public boolean mayBegin(final boolean areAllNew, final boolean isAnyOld)
+    {
+        return isWanted && (areAllNew || isUnused && !isAnyOld);
+    }
+
+    @Override
+    public boolean isDue()
+    {
+        return !state.isDecided || !state.closing.isEmpty() || !outlived.isEmpty();
+    }
+
+    @Override
+    public int encode(
+        final MutableDirectBuffer buffer, final int maxLength, final int timerLimit, final long clusterTimeNs)
+    {
+        out = buffer;
+        maxOutLength = maxLength;
+        out.putLong(0, state.position, LITTLE_ENDIAN);
+        outLength = Long.BYTES;
+        encodeClosings(outlived, CloseReason.TIMEOUT);
+        encodeClosings(state.closing, CloseReason.SERVICE_ACTION);
+        engine.timers().visitDue(clusterTimeNs, timerLimit, timerEncoder);
+        return outLength;
+    }
+
+    /** The first event always has room, so that each decision gets somewhere. */
+    private boolean hasRoom(final int length)
+    {
+        return Long.BYTES == outLength || outLength < FULL_LENGTH && outLength + length <= maxOutLength;
+    }
+
+    private void encodeClosings(final List<BridgeSession> ending, final CloseReason reason)
+    {
+        for (int i = 0; i < ending.size() && hasRoom(HEAD_LENGTH); i++)
+        {
+            encodeHead(CLOSING, ending.get(i).id(), reason.value());
+        }
+    }
+
+    private void encodeHead(final int kind, final long id, final int value)
+    {
+        out.putInt(outLength, kind, LITTLE_ENDIAN);
+        out.putLong(outLength + ID_OFFSET, id, LITTLE_ENDIAN);
+        out.putInt(outLength + VALUE_OFFSET, value, LITTLE_ENDIAN);
+        outLength += HEAD_LENGTH;
+    }
+
+    private boolean encodeTimer(final long timerId, final long deadlineNs)
+    {
+        if (ServiceHost.OWN_TIMER == timerId)
+        {
+            state.ownMessages.forEach(messageEncoder);
+        }
+        if (!hasRoom(TIMER_LENGTH))
+        {
+            return false;
+        }
+        out.putInt(outLength, TIMER, LITTLE_ENDIAN);
+        out.putLong(outLength + ID_OFFSET, timerId, LITTLE_ENDIAN);
+        out.putLong(outLength + VALUE_OFFSET, deadlineNs, LITTLE_ENDIAN);
+        outLength += TIMER_LENGTH;
+        return true;
+    }
+
+    private boolean encodeMessage(final DirectBuffer buffer, final int offset, final int length, final int next)
+    {
+        final int messageLength = length - OwnMessages.STAMP_LENGTH;
+        if (!hasRoom(HEAD_LENGTH + messageLength))
+        {
+            return false;
+        }
+        final boolean fits = outLength + HEAD_LENGTH + messageLength <= maxOutLength;
+        encodeHead(MESSAGE, buffer.getLong(offset), fits ? messageLength : OWN_COPY);
+        if (fits)
+        {
+            out.putBytes(outLength, buffer, offset + OwnMessages.STAMP_LENGTH, messageLength);
+            outLength += messageLength;
+        }
+        return true;
+    }
+
+    @Override
+    public int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    {
+        host.onEntry(header.clusterTimeNs());
+        if (!isWanted && !state.isDecided)
+        {
+            host.onError(new ClusterException("decideOnEveryMember() has no effect, because a leader without it has " +
+                "begun to decide for this cluster: remove the call"));
+        }
+        state.isDecided = true;
+        final long decidedAt = buffer.getLong(offset, LITTLE_ENDIAN);
+        forgetTimers(buffer, offset + Long.BYTES, offset + length, decidedAt);
+        int count = 0;
+        boolean isOwnTimerUsed = false;
+        for (int at = offset + Long.BYTES; at < offset + length; at += eventLength(buffer, at), count++)
+        {
+            final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
+            final int value = buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN);
+            final int kind = buffer.getInt(at, LITTLE_ENDIAN);
+            if (CLOSING == kind)
+            {
+                sessions.end(state.session(id), CloseReason.get(value));
+            }
+            else if (MESSAGE == kind)
+            {
+                host.onOwnMessage(id, OWN_COPY == value ? null : buffer, at + HEAD_LENGTH, value);
+                isOwnTimerUsed = true;
+            }
+            else if (ServiceHost.OWN_TIMER == id)
+            {
+                sessions.endOrphans();
+                isOwnTimerUsed = true;
+            }
+            else
+            {
+                host.onTimer(id);
+            }
+        }
+        if (isOwnTimerUsed)
+        {
+            host.scheduleOwnMessages();
+            sessions.watchOrphans();
+        }
+        outlived.removeIf(isEnded);
+        return count;
+    }
+
+    /**
+     * Removes this member's timers that the decision fires, before the service can set them again. A timer that the
+     * service has moved since the leader decided stays pending. Another deadline alone does not show that, because the
+     * service may have taken it from a local clock.
+     */
+    private void forgetTimers(final DirectBuffer buffer, final int offset, final int end, final long decidedAt)
+    {
+        for (int at = offset; at < end; at += eventLength(buffer, at))
+        {
+            final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
+            if (TIMER == buffer.getInt(at, LITTLE_ENDIAN) &&
+                (ServiceHost.OWN_TIMER == id || state.timerSetAt(id) <= decidedAt ||
+                engine.timers().deadlineNs(id) == buffer.getLong(at + VALUE_OFFSET, LITTLE_ENDIAN)))
+            {
+                engine.cancel(id);
+            }
+        }
+        // The next leader to decide has applied this entry, so older positions no longer matter.
+        state.forgetTimerPositions();
+    }
+
+    private static int eventLength(final DirectBuffer buffer, final int at)
+    {
+        return switch (buffer.getInt(at, LITTLE_ENDIAN))
+        {
+            case TIMER -> TIMER_LENGTH;
+            case MESSAGE -> HEAD_LENGTH + Math.max(0, buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN));
+            case CLOSING -> HEAD_LENGTH;
+            default -> throw new IllegalStateException("a later release has written this entry: upgrade this member");
+        };
+    }
+}

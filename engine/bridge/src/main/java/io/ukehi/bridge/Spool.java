@@ -1,0 +1,112 @@
+package io.ukehi.bridge;
+
+import io.ukehi.statemachine.SnapshotWriter;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A queue of a snapshot's records. A service writes or reads its whole snapshot in one call on the node's thread, but
+ * the node moves records only between such calls, so they wait here. Beyond {@link #HEAP_LENGTH} they wait in a file
+ * without a name, unless the disk has no room. One thread adds all records, and then one thread takes them.
+ */
+final class Spool implements SnapshotWriter, AutoCloseable
+{
+    static final int HEAP_LENGTH = 16 * 1024 * 1024;
+
+    /** @param bytes null if the record is the next one in the file. */
+    private record Piece(byte[] bytes, int length)
+    {
+    }
+
+    private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
+    /** Null once the file has failed, or if there is no directory for one. */
+    private String directoryName;
+    private FileChannel file;
+    private long heapLength;
+    private long readPosition;
+
+    /** @param directoryName where the file may be; null if all records have to stay on the heap. */
+    Spool(final String directoryName)
+    {
+        this.directoryName = directoryName;
+    }
+
+    @Override
+    public boolean write(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        final boolean isInFile = heapLength + length > HEAP_LENGTH && null != directoryName && append(bytes);
+        heapLength += isInFile ? 0 : length;
+        return pieces.add(new Piece(isInFile ? null : bytes, length));
+    }
+
+    private boolean append(final byte[] bytes)
+    {
+        try
+        {
+            if (null == file)
+            {
+                // Only the owner can read the file, and the JDK removes its name at once.
+                file = FileChannel.open(Files.createTempFile(Path.of(directoryName), ".spool", null),
+                    StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            }
+            for (final ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining();)
+            {
+                file.write(rest);
+            }
+            return true;
+        }
+        catch (final IOException ignore)
+        {
+            // A member with a full disk must still be able to start.
+            directoryName = null;
+            return false;
+        }
+    }
+
+    /** Takes the next record; null if none is left. */
+    DirectBuffer poll()
+    {
+        final Piece piece = pieces.poll();
+        return null == piece ? null : new UnsafeBuffer(null == piece.bytes ? read(piece.length) : piece.bytes);
+    }
+
+    private byte[] read(final int length)
+    {
+        final ByteBuffer bytes = ByteBuffer.allocate(length);
+        try
+        {
+            while (bytes.hasRemaining())
+            {
+                if (file.read(bytes, readPosition + bytes.position()) < 0)
+                {
+                    throw new EOFException("the file is too short");
+                }
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException("cannot read the temporary copy of the service's snapshot", ex);
+        }
+        readPosition += length;
+        return bytes.array();
+    }
+
+    @Override
+    public void close()
+    {
+        pieces.clear();
+        CloseHelper.quietClose(file);
+    }
+}

@@ -1,0 +1,151 @@
+package io.ukehi.bridge;
+
+import io.ukehi.bridge.BridgedCluster.Client;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.NodeCounters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** What a service can tell from Aeron Cluster only across leaders and restarts. */
+@Timeout(90)
+class LeaderDecisionsTest
+{
+    @TempDir
+    Path directory;
+    private BridgedCluster cluster;
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.close(cluster);
+    }
+
+    private Client start(final int size, final int running, final UnaryOperator<NodeContext> settings)
+    {
+        cluster = new BridgedCluster(directory, size);
+        IntStream.rangeClosed(1, running).forEach(id -> cluster.start(id, settings));
+        cluster.gateway(cluster.gatewayContext(0));
+        return cluster.connect(cluster.toGateway());
+    }
+
+    private void awaitEvents(final int id, final String... events)
+    {
+        cluster.await(() -> null != cluster.services[id] && cluster.services[id].events.size() >= events.length);
+        assertEquals(List.of(events), cluster.services[id].events);
+    }
+
+    private void restart(final int id)
+    {
+        cluster.nodes[id].close();
+        cluster.services[id] = null;
+        cluster.start(id, context -> context);
+    }
+
+    /** The third member is missing, so the members cannot know that none of them runs an older release. */
+    @Tag("long")
+    @Test
+    void shouldGiveAllMembersWhatOnlyTheLeaderHasAskedForAlsoWhileOneHasNeverStarted()
+    {
+        final Client client = start(3, 2, context -> context.bootstrapTimeoutNs(1_000_000_000L));
+        client.send("as-leader timer 7 1");
+        awaitEvents(1, "open 1", "timer 7");
+        client.send("as-leader self x");
+        awaitEvents(1, "open 1", "timer 7", "own x");
+        client.send("as-leader bye");
+        cluster.start(3, context -> context);
+        IntStream.rangeClosed(1, 3).forEach(
+            id -> awaitEvents(id, "open 1", "timer 7", "own x", "close 1 SERVICE_ACTION"));
+    }
+
+    @Test
+    void shouldReplayTheLeadersTimersOnceAndEndAllSessionsAtARestart()
+    {
+        final Client client = start(1, 1, context -> context);
+        client.send("as-leader timer 7 1");
+        client.send("local-timer");
+        cluster.await(() -> cluster.services[1].events.containsAll(List.of("timer 7", "timer 1")));
+        final List<String> expected = new ArrayList<>(cluster.services[1].events);
+        restart(1);
+        cluster.await(client.cluster::isClosed);
+        assertEquals("CLOSED TIMEOUT", client.received.getLast());
+
+        // The replay has set timer 1 to an earlier deadline than this one.
+        cluster.connect(cluster.toGateway()).send("timer 2 301");
+        Collections.addAll(expected, "close 1 TIMEOUT", "open 2", "timer 2");
+        awaitEvents(1, expected.toArray(String[]::new));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldKeepSessionsAndPendingTimersWhenOnlyTheLeaderIsLost()
+    {
+        final Client client = start(3, 3, context -> context);
+        Stream.of("timer 7 1500", "echo").forEach(client::send);
+        cluster.await(() -> client.received.contains("echo"));
+        final int leader = cluster.awaitLeader();
+        cluster.nodes[leader].close();
+        awaitEvents(leader % 3 + 1, "open 1", "timer 7");
+        restart(leader);
+        awaitEvents(leader, "open 1", "timer 7");
+    }
+
+    @Test
+    void shouldKeepATimerThatTheServiceMovesWhileItsDecisionIsInFlight()
+    {
+        start(1, 1, context -> context.applyLimit(1));
+        // The last two commands wait for the first, and so are in the log before the leader decides.
+        Stream.of("sleep 200", "due 7", "timer 7 300").forEach(text -> cluster.nodes[1].submit(text.getBytes()));
+        cluster.await(() -> cluster.services[1].messageCount == 3);
+        cluster.nodes[1].submit("timer 8 600".getBytes());
+        cluster.await(() -> cluster.services[1].events.contains("timer 8"));
+        assertEquals(List.of("timer 7", "timer 7", "timer 8"),
+            cluster.services[1].events.stream().filter(event -> event.startsWith("timer")).toList());
+    }
+
+    @Tag("long")
+    @Test
+    void shouldTakeNoSnapshotUnlessAskedAndKeepALongOneOffTheHeap() throws IOException
+    {
+        final Client client = start(1, 1, context -> context);
+        final String line = "keep " + "x".repeat(4000);
+        IntStream.range(0, 11_000).forEach(i -> client.send(line));
+        cluster.await(() -> 11_000 == cluster.services[1].messageCount);
+        assertEquals(0, cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX));
+
+        cluster.nodes[1].takeSnapshot();
+        cluster.await(() -> cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 0);
+        assertTrue(cluster.nodes[1].counter(NodeCounters.Kind.SNAPSHOT_INDEX) > 11_000);
+        restart(1);
+        cluster.awaitLeader();
+        assertEquals(11_000, Collections.frequency(cluster.services[1].events, line));
+        assertEquals(1, cluster.services[1].threads.size());
+        try (Stream<Path> files = Files.walk(directory))
+        {
+            assertTrue(files.noneMatch(file -> file.getFileName().toString().startsWith(".spool")));
+        }
+    }
+
+    @Test
+    void shouldDeliverAMessageToItselfThatIsLongerThanAnEntry()
+    {
+        final Client client = start(1, 1, context -> context.maxCommandLength(4096));
+        client.send("big-self 5000");
+        awaitEvents(1, "open 1", "own " + "y".repeat(5000));
+    }
+}
