@@ -103,7 +103,7 @@ public final class AeronServices
         final AtomicReference<ClusteredService> service = new AtomicReference<>();
         final NodeContext context = new NodeContext().snapshotEntries(200).snapshotTailEntries(0);
         try (UkehiNode node = UkehiNode.launch(context.stateMachine(
-            new ServiceBridge(context.memberId(), () -> service.updateAndGet(before -> make(name))))))
+            new ServiceBridge(context.memberId(), () -> service.updateAndGet(before -> make(name))).keepSessions())))
         {
             String told = "";
             boolean wasLeader = false;

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Aeron's own services and clients on Ukehi. AERON_CLASSES is a class path with aeron-samples and aeron-test-support of
-# the version that Ukehi uses. The tutorial has the ports 9000 to 9299.
+# the version that Ukehi uses. The tutorial has the ports 9000 to 9299. Leader changes are hidden, and sessions kept.
 #   kills SERVICE...     auction, tracking, checksum or test: the leader is killed KILLS (20) times under load
 #   simulate SERVICE...  in SEEDS (20) simulated clusters
 #   move                 the tutorial's cluster of three stops, and its state and its running client continue on Ukehi
@@ -25,7 +25,7 @@ member()
 }
 gateway()
 {
-    "$tree/ukehi" bridge gateway -e "$(clients 1 2 3)" --ingress "$ingress" > gateway.log 2>&1 &
+    "$tree/ukehi" bridge gateway -e "$(clients 1 2 3)" --ingress "$ingress" --hide-leader-changes > gateway.log 2>&1 &
     pids[gateway]=$!
 }
 bid()

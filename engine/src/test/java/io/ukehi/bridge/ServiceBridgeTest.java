@@ -1,8 +1,13 @@
 package io.ukehi.bridge;
 
+import io.aeron.Aeron;
+import io.aeron.RethrowingErrorHandler;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
+import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.Simulate;
 import io.ukehi.statemachine.StateMachine;
@@ -170,6 +175,30 @@ class ServiceBridgeTest
                 () -> new ServiceBridge(1, ScriptedService::new, context().aeron(lost.aeron())));
         }
         assertTrue(assertThrows(StateMachineException.class, () -> send("throw")).getMessage().contains("is gone"));
+    }
+
+    @Test
+    void shouldLoadItsSnapshotWithADriverWhoseTermsAreShort()
+    {
+        try (MediaDriver small = MediaDriver.launchEmbedded(new MediaDriver.Context()
+            .threadingMode(ThreadingMode.SHARED).ipcTermBufferLength(128 * 1024).dirDeleteOnShutdown(true));
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(small.aeronDirectoryName())
+                .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)))
+        {
+            tester = new StateMachineTester<>(
+                () -> new ServiceBridge(1, ScriptedService::new, context().aeron(aeron).snapshotChannel("aeron:ipc")));
+            send("echo 1");
+            assertTrue(tester.restart());
+            send("echo 2");
+            assertEquals("echo 2", pushed().getLast());
+        }
+    }
+
+    @Test
+    void shouldShareOnlyADriverWhoseDirectoryTheUserHasNamed()
+    {
+        assertTrue(BridgeDriver.isToShare(driver.aeron().context().aeronDirectoryName()));
+        assertFalse(NamedDirectory.isChosen(new ClusteredServiceContainer.Context().aeronDirectoryName()));
     }
 
     @Test

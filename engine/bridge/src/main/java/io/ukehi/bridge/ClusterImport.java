@@ -139,7 +139,8 @@ public final class ClusterImport
                 throw new IllegalStateException((source.discardedBytes < 0 ? "the member runs, or was killed" :
                     "the log has " + source.discardedBytes + " bytes after the newest snapshot") + ", so messages " +
                     "may be lost. Stop the running cluster with \"ClusterTool DIRECTORY shutdown\", which takes a " +
-                    "snapshot. For a trial, --discard-log imports the snapshot alone");
+                    "snapshot. --discard-log imports the snapshot alone: use it for a trial, or if the service has " +
+                    "ended its process in onTerminate after that snapshot");
             }
             return source.write(scratch, backup, clusterId);
         }

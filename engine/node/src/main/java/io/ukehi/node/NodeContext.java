@@ -810,7 +810,8 @@ public final class NodeContext
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
      * says so. If you do not set it, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first; this
-     * wait does not apply to snapshots so large that a leader skips them. 0 turns this trigger off.
+     * wait does not apply to snapshots so large that a leader skips them. 0 turns this trigger off. For a {@code
+     * ServiceBridge} the trigger is off unless you set it.
      */
     public NodeContext snapshotEntries(final long value)
     {
