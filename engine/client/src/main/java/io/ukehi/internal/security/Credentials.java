@@ -61,7 +61,8 @@ public final class Credentials
     static final String ROLES_FILE = "roles";
     static final String ROLE_PREFIX = "ukehi-";
 
-    private static final Pattern COMMON_NAME = Pattern.compile("(?i)(?:^|[,/=]\\s*)CN\\s*=\\s*([^,/]+)");
+    private static final Pattern COMMON_NAME =
+        Pattern.compile("(?i)(?:^|[,/=]\\s*)CN\\s*=\\s*([^,]+?)(?=/\\w+=|,|$)");
 
     private static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";

@@ -137,6 +137,8 @@ class ForeignCertificatesTest
             Files.writeString(roles, subject + " none");
             assertRefused("is refused by the file roles");
         }
+        Files.writeString(roles, "CN=one/laptop none\none read");
+        assertRefused("has the role read");
         for (final String line : new String[]{"CN=*,OU=ops admin", "CN=one,OU=ops member", "CN=*,OU=ops none"})
         {
             Files.writeString(roles, line);
