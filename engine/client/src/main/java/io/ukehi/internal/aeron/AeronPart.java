@@ -93,8 +93,9 @@ enum AeronPart
     AccessibleObject find() throws ReflectiveOperationException
     {
         final String owner = place.substring(0, place.indexOf('#'));
+        // A build that moves Agrona into another package rewrites its name here too.
         final Class<?> type = Class.forName(
-            owner.startsWith("org.") ? owner : "io.aeron.".concat(owner), false, AeronPart.class.getClassLoader());
+            this == AGENTS ? owner : "io.aeron.".concat(owner), false, AeronPart.class.getClassLoader());
         final AccessibleObject member = place.contains("/") ? method(type) : type.getDeclaredField(memberName());
         if (!member.trySetAccessible())
         {

@@ -18,7 +18,8 @@ public final class AeronVersions
     private static final String NEEDED = "Ukehi needs Aeron 1.51.x or 1.52.x, and Agrona 2.4 or a later 2.x, but ";
     private static final String REMEDY = ". Give all jars of io.aeron one of these versions, and org.agrona:agrona " +
         "too. Remove other copies from the class path, such as an aeron-all, which has its own Agrona. " +
-        "\"mvn dependency:tree\" or \"gradle dependencies\" shows where they come from";
+        "\"mvn dependency:tree\" or \"gradle dependencies\" shows where they come from. A build that minimises its " +
+        "jar must keep the classes io.aeron.**Version";
 
     /** A class of each jar. Aeron's build puts a class beside it that has the version. */
     private static final List<String> TRANSPORT = List.of("io.aeron.Aeron", "io.aeron.driver.MediaDriver");
