@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
@@ -37,6 +38,7 @@ import org.agrona.DirectBuffer;
 final class BridgedCluster implements AutoCloseable
 {
     final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    final AtomicInteger terminationCount = new AtomicInteger();
     final String members;
     /** Of two gateways. */
     final int[] ingressPorts = FreePorts.pick(2);
@@ -153,7 +155,8 @@ final class BridgedCluster implements AutoCloseable
             {
                 services[id] = new ScriptedService();
                 return services[id];
-            }, new ClusteredServiceContainer.Context().aeron(aeron).errorHandler(errors::add))));
+            }, new ClusteredServiceContainer.Context().aeron(aeron).errorHandler(errors::add)
+                .terminationHook(terminationCount::incrementAndGet))));
     }
 
     void start(final UnaryOperator<NodeContext> settings)

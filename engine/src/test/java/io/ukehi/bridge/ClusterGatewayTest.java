@@ -95,7 +95,9 @@ class ClusterGatewayTest
     @Test
     void shouldThrowToTheServiceAndStillDeliverItsOwnMessagesAtTheLimitOfTimers()
     {
-        start(1, context -> context.timerLimit(1));
+        cluster = new BridgedCluster(directory, 1);
+        cluster.options = ServiceBridge::decideOnEveryMember;
+        cluster.start(context -> context.timerLimit(1));
         cluster.gateway(cluster.gatewayContext(0));
         final Client client = cluster.connect(cluster.toGateway());
         Stream.of("timer 1 3600000", "timer 2 3600000", "self self x").forEach(client::send);
@@ -409,12 +411,47 @@ class ClusterGatewayTest
             client.received.stream().filter(message -> !message.startsWith("new leader")).toList());
     }
 
+    /** A client may therefore send again what is unanswered when it hears of the new leader. */
+    @Tag("long")
+    @Test
+    void shouldNeverRunAfterTheNewsOfALeaderWhatWasSentBeforeIt()
+    {
+        start(3, context -> context);
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        echo(client, "echo 1");
+        client.isPolled = false;
+        cluster.nodes[cluster.awaitLeader()].close();
+        client.send("echo during");
+        client.isPolled = true;
+        cluster.await(() -> client.received.contains("new leader 0"));
+        echo(client, "echo 2");
+        assertFalse(client.received.contains("echo during"), client.received::toString);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldKeepItsClientsWhenANewLeaderHasDroppedTheirMessages()
+    {
+        start(3, context -> context.pushRetention(1024 * 1024));
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        final int leader = cluster.awaitLeader();
+        IntStream.range(0, 1000).forEach(i -> client.send("flood 4"));
+        // The followers wait for nobody, so they are far ahead of the leader.
+        cluster.await(() -> cluster.services[leader % 3 + 1].messageCount > client.received.size() / 4 + 200);
+        cluster.nodes[leader].close();
+        cluster.await(() -> client.received.contains("new leader 0") || client.cluster.isClosed());
+        assertEquals("new leader 0", client.received.getLast());
+        echo(client, "echo");
+    }
+
     @Test
     void shouldHoldBackCommandsWhileTheirMessagesHaveNotArrived()
     {
         start(1, context -> context);
         final UkehiClient client = cluster.closedLater(UkehiClient.connect(cluster.clientContext()));
-        final ClusterLink link = new ClusterLink(client, new BridgeState.Gateway(0, "group"),
+        final ClusterLink link = new ClusterLink(client, new BridgeState.Gateway(0, "group"), true,
             (ClusterLink.Listener)Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[]{ClusterLink.Listener.class}, (proxy, method, arguments) -> null));
         cluster.await(() -> link.poll() >= 0 && link.isUsable());

@@ -142,10 +142,34 @@ class LeaderDecisionsTest
     }
 
     @Test
-    void shouldDeliverAMessageToItselfThatIsLongerThanAnEntry()
+    void shouldDeliverAndReplayAMessageOfTheLeaderThatIsLongerThanAnEntry()
     {
         final Client client = start(1, 1, context -> context.maxCommandLength(4096));
-        client.send("big-self 5000");
-        awaitEvents(1, "open 1", "own " + "y".repeat(5000));
+        Stream.of("as-leader big-self 15000", "self x").forEach(client::send);
+        awaitEvents(1, "open 1", "own " + "y".repeat(15_000), "own x");
+        restart(1);
+        awaitEvents(1, "open 1", "own " + "y".repeat(15_000), "own x", "close 1 TIMEOUT");
+    }
+
+    @Test
+    void shouldOnlyWarnAtTheLimitOfTimersBecauseAnExceptionMightHitOneMember()
+    {
+        final Client client = start(1, 1, context -> context.timerLimit(1));
+        Stream.of("timer 1 3600000", "timer 2 3600000", "timer 3 1").forEach(client::send);
+        awaitEvents(1, "open 1", "timer 3");
+        assertEquals(1, cluster.errors.size(), cluster.errors::toString);
+        assertTrue(cluster.hasError("the service's timers may exhaust the heap"));
+    }
+
+    @Test
+    void shouldRunTheTerminationHookOnlyWhenTheNodeStopsByItself()
+    {
+        start(1, 1, context -> context);
+        restart(1);
+        cluster.awaitLeader();
+        assertEquals(0, cluster.terminationCount.get());
+        // The service fails an assertion for a message that it does not know.
+        cluster.connect(cluster.toGateway()).send("unknown");
+        cluster.await(() -> 1 == cluster.terminationCount.get());
     }
 }

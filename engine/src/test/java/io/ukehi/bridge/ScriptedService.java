@@ -206,6 +206,10 @@ public class ScriptedService implements ClusteredService
     public void onSessionOpen(final ClientSession session, final long timestamp)
     {
         events.add(("open " + session.id() + " " + new String(session.encodedPrincipal())).strip());
+        if (events.contains("keep refusing") && Cluster.Role.LEADER == role)
+        {
+            session.close();
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ukehi.sim.Simulate;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import io.ukehi.testkit.StateMachineTester;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -270,8 +271,18 @@ class ServiceBridgeTest
     {
         send("keep short");
         assertTrue(assertInstanceOf(UnsafeBuffer.class, service().lastBuffer).byteBuffer().isDirect());
+        assertEquals(ByteOrder.LITTLE_ENDIAN, service().lastBuffer.byteBuffer().order());
         send("keep " + "x".repeat(2000));
         assertNotNull(assertInstanceOf(UnsafeBuffer.class, service().lastBuffer).byteArray());
+    }
+
+    @Test
+    void shouldDeliverTheFirstCommandOfAClientThatPerhapsOnlyTheLeaderRefuses()
+    {
+        send("keep refusing");
+        tester.closeSession();
+        send("keep this");
+        assertEquals(List.of("open 2", "keep this", "close 2 SERVICE_ACTION"), service().events.subList(3, 6));
     }
 
     @Test

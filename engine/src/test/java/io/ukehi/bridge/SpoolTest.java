@@ -1,14 +1,17 @@
 package io.ukehi.bridge;
 
+import io.aeron.cluster.client.ClusterException;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class SpoolTest
 {
@@ -23,7 +26,7 @@ class SpoolTest
     {
         final int count = Spool.HEAP_LENGTH / LENGTH + 4;
         final UnsafeBuffer record = new UnsafeBuffer(new byte[LENGTH]);
-        try (Spool spool = new Spool(directory.resolve(place).toString()))
+        try (Spool spool = new Spool(directory.resolve(place).toString(), Long.MAX_VALUE))
         {
             for (int i = 0; i < count; i++)
             {
@@ -39,6 +42,17 @@ class SpoolTest
                 assertEquals(0 == i % 2 ? LENGTH - 100 - i / 2 : Integer.BYTES, read.capacity());
             }
             assertNull(spool.poll());
+        }
+    }
+
+    @Test
+    void shouldGiveUpBeforeTheHeapIsFullIfTheDiskHasNoRoom()
+    {
+        final UnsafeBuffer record = new UnsafeBuffer(new byte[Spool.HEAP_LENGTH]);
+        try (Spool spool = new Spool(directory.resolve("missing").toString(), Spool.HEAP_LENGTH))
+        {
+            spool.write(record, 0, record.capacity());
+            assertThrows(ClusterException.class, () -> spool.write(record, 0, 1));
         }
     }
 }

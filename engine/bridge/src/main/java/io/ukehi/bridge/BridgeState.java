@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
@@ -29,11 +30,17 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   4 message   its bytes: the service has sent it to itself
  *   5 timer     id | deadline (8 each): imported, and not yet set in the engine
  *   6 service   see {@link ServiceRecords}
- *   7 stamped   stamp (8) | bytes: in version 2, in place of 4
- *   8 closing   id (8) of a session that the service has asked to close: only in version 2
+ *
+ *   only in version 2:
+ *   7 stamped   stamp (8) | bytes: in place of 4
+ *   8 closing   id (8) of a session that the service has asked to close
+ *   9 term      index of its first entry (8) | the gateways that tell of new leaders (8 each)
+ *  10 set at    id | position (8 each) of timers that were set since the last decision
+ *  11 piece     the beginning of a long message of the service to itself
  * </pre>
  * Groups, channels and principals have their length (4) before them. The version is 2 once the cluster has applied
- * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it.
+ * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it. An import writes
+ * version 3, which has the records of version 1: no member of 0.3.0 reads it, so the leader may decide from the start.
  */
 final class BridgeState
 {
@@ -46,8 +53,12 @@ final class BridgeState
     private static final int TIMER = 5;
     private static final int STAMPED = 7;
     private static final int CLOSING = 8;
+    private static final int TERM = 9;
+    private static final int SET_AT = 10;
+    private static final int PIECE = 11;
     private static final int FIRST_VERSION = 1;
     private static final int DECIDED_VERSION = 2;
+    private static final int IMPORT_VERSION = 3;
     private static final int MAX_FIXED_LENGTH = 64;
     private static final int FEW_TIMERS = 1024;
     private static final long UNKNOWN = -1;
@@ -63,7 +74,17 @@ final class BridgeState
     final TreeMap<Long, Gateway> gateways = new TreeMap<>();
     /** Whether the leader decides. The members may then differ in their timers, own messages and closing sessions. */
     boolean isDecided;
+    boolean isImport;
+    /** Whether the leader decides from the start if the next snapshot is an import. */
+    boolean isDecidedAfterImport;
+    /** Of the present term's first entry; 0 if the leader did not decide then. */
+    long termIndex;
+    /** Those that tell their clients of each new leader, by their sessions in Ukehi. */
+    final LongHashSet tellingGateways = new LongHashSet();
     final OwnMessages ownMessages = new OwnMessages();
+    /** What the leader's decisions have brought so far of a message that is longer than an entry. */
+    final ExpandableArrayBuffer piece = new ExpandableArrayBuffer();
+    int pieceLength;
     /** Sessions that the service has asked to close. */
     final List<BridgeSession> closing = new ArrayList<>();
     /** Deadlines by id, in the service's unit. */
@@ -83,10 +104,8 @@ final class BridgeState
     private final Long2ObjectHashMap<BridgeSession> byId = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<BridgeSession> ofClients = new Long2ObjectHashMap<>();
     private final LongHashSet gatewayIds = new LongHashSet();
-    /** By their ids, the positions at which pending timers were set since the last decision. No snapshot has them. */
+    /** By their ids, the positions at which pending timers were set since the last decision. */
     private Long2LongHashMap timerPositions = new Long2LongHashMap(UNKNOWN);
-    /** Where the state was loaded from a snapshot, if no decision has followed. */
-    private long loadedPosition;
 
     BridgeSession session(final long id)
     {
@@ -144,6 +163,7 @@ final class BridgeState
     void removeGateway(final long owner)
     {
         gatewayIds.remove(owner);
+        tellingGateways.remove(owner);
         gateways.remove(owner);
     }
 
@@ -166,15 +186,14 @@ final class BridgeState
         timerPositions.remove(timerId);
     }
 
-    /** The latest position at which the service may have set a timer since the last decision. */
+    /** The position at which the service has set a timer; -1 if that was before the last decision. */
     long timerSetAt(final long timerId)
     {
-        return Math.max(loadedPosition, timerPositions.get(timerId));
+        return timerPositions.get(timerId);
     }
 
     void forgetTimerPositions()
     {
-        loadedPosition = 0;
         if (timerPositions.capacity() > FEW_TIMERS * 2 && timerPositions.size() < timerPositions.capacity() / 16)
         {
             // Clearing takes as long as the table was at its largest.
@@ -190,6 +209,9 @@ final class BridgeState
         ofClients.clear();
         gateways.clear();
         gatewayIds.clear();
+        tellingGateways.clear();
+        termIndex = 0;
+        pieceLength = 0;
         ownMessages.clear();
         closing.clear();
         timerPositions.clear();
@@ -211,7 +233,7 @@ final class BridgeState
     List<DirectBuffer> records()
     {
         final List<ByteBuffer> records = new ArrayList<>();
-        records.add(record(HEAD).putInt(isDecided ? DECIDED_VERSION : FIRST_VERSION)
+        records.add(record(HEAD).putInt(isImport ? IMPORT_VERSION : isDecided ? DECIDED_VERSION : FIRST_VERSION)
             .putLong(position).putLong(term).putLong(timeNs).putLong(nextSessionId)
             .putLong(earlyDeadlineNs).putLong(traffic).putInt(timeUnit.ordinal()).putInt(appVersion));
         gateways.forEach((owner, gateway) ->
@@ -233,15 +255,42 @@ final class BridgeState
             return records.add((isDecided ?
                 record(STAMPED, message).putLong(buffer.getLong(offset)) : record(MESSAGE, message)).put(message));
         });
-        closing.forEach(session -> records.add(record(CLOSING).putLong(session.id())));
+        if (isDecided)
+        {
+            addDecided(records);
+        }
         importedTimers.forEach((id, deadline) -> records.add(record(TIMER).putLong(id).putLong(deadline)));
         return records.stream().<DirectBuffer>map(bytes -> new UnsafeBuffer(bytes, 0, bytes.position())).toList();
     }
 
+    private void addDecided(final List<ByteBuffer> records)
+    {
+        closing.forEach(session -> records.add(record(CLOSING).putLong(session.id())));
+        records.add(record(TERM, Long.BYTES * tellingGateways.size()).putLong(termIndex));
+        gateways.keySet().stream().filter(tellingGateways::contains).forEach(records.getLast()::putLong);
+        final long[] ids = timerPositions.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+        for (int i = 0; i < ids.length; i++)
+        {
+            if (0 == i % FEW_TIMERS)
+            {
+                records.add(record(SET_AT, 2 * Long.BYTES * FEW_TIMERS));
+            }
+            records.getLast().putLong(ids[i]).putLong(timerPositions.get(ids[i]));
+        }
+        if (pieceLength > 0)
+        {
+            records.add(record(PIECE, pieceLength).put(piece.byteArray(), 0, pieceLength));
+        }
+    }
+
     private static ByteBuffer record(final int kind, final byte[]... parts)
     {
-        final int length = MAX_FIXED_LENGTH + Stream.of(parts).mapToInt(part -> part.length).sum();
-        return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).putInt(kind);
+        return record(kind, Stream.of(parts).mapToInt(part -> part.length).sum());
+    }
+
+    private static ByteBuffer record(final int kind, final int variableLength)
+    {
+        return ByteBuffer.allocate(MAX_FIXED_LENGTH + variableLength).order(LITTLE_ENDIAN).putInt(kind);
     }
 
     private static ByteBuffer put(final ByteBuffer record, final byte[]... parts)
@@ -272,6 +321,26 @@ final class BridgeState
             case MESSAGE -> ownMessages.add(0, buffer, offset + Integer.BYTES, length - Integer.BYTES);
             case STAMPED -> ownMessages.add(in.getLong(), buffer, offset + in.position(), in.remaining());
             case CLOSING -> close(session(in.getLong()));
+            case TERM ->
+            {
+                termIndex = in.getLong();
+                while (in.hasRemaining())
+                {
+                    tellingGateways.add(in.getLong());
+                }
+            }
+            case SET_AT ->
+            {
+                while (in.hasRemaining())
+                {
+                    timerPositions.put(in.getLong(), in.getLong());
+                }
+            }
+            case PIECE ->
+            {
+                pieceLength = in.remaining();
+                piece.putBytes(0, in, pieceLength);
+            }
             case TIMER -> importedTimers.put(in.getLong(), in.getLong());
             default -> throw foreign();
         }
@@ -280,13 +349,12 @@ final class BridgeState
     private void loadHead(final ByteBuffer in)
     {
         final int version = MAX_FIXED_LENGTH == in.capacity() ? in.getInt() : 0;
-        if (FIRST_VERSION != version && DECIDED_VERSION != version)
+        if (version < FIRST_VERSION || version > IMPORT_VERSION)
         {
             throw foreign();
         }
-        isDecided = DECIDED_VERSION == version;
+        isDecided = DECIDED_VERSION == version || IMPORT_VERSION == version && isDecidedAfterImport;
         position = in.getLong();
-        loadedPosition = position;
         term = in.getLong();
         timeNs = in.getLong();
         nextSessionId = in.getLong();

@@ -152,6 +152,7 @@ public final class ClusterImport
 
     private Summary write(final Path scratch, final Path backup, final long clusterId) throws IOException
     {
+        state.isImport = true;
         state.position = snapshot.logPosition;
         state.term = snapshot.leadershipTermId;
         read(ofModule, () -> {}, (buffer, offset, length, isEnd) -> {});

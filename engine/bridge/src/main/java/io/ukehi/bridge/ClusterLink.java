@@ -43,8 +43,12 @@ final class ClusterLink implements PushListener
 
         void onClosed(long sessionId, CloseReason reason);
 
-        /** The members have dropped messages before the gateway got them. */
-        void onMissed();
+        /**
+         * The members have dropped messages before the gateway got them.
+         *
+         * @param isAtNewLeader whether the leader has changed since the last list. Followers wait for nobody.
+         */
+        void onMissed(boolean isAtNewLeader);
     }
 
     private final UkehiClient client;
@@ -58,7 +62,12 @@ final class ClusterLink implements PushListener
     private final SessionOpenEventDecoder open = new SessionOpenEventDecoder();
     private final SessionCloseEventDecoder close = new SessionCloseEventDecoder();
     private final SessionKeepAliveDecoder echo = new SessionKeepAliveDecoder();
+    private final boolean isTellingLeaders;
     private boolean isAttached;
+    /** It is repeated to each leader, because a cluster ignores it while a member is of release 0.3.0. */
+    private boolean isTellingDue;
+    /** The leader's term when the last list of sessions came. */
+    private long listedTerm;
     private long sessionId;
     /** Correlation id of the greeting; 0 if one is due. */
     private long greetingId;
@@ -71,8 +80,13 @@ final class ClusterLink implements PushListener
     private long askedEchoes;
     private long receivedEchoes;
 
-    ClusterLink(final UkehiClient client, final BridgeState.Gateway identity, final Listener listener)
+    ClusterLink(
+        final UkehiClient client,
+        final BridgeState.Gateway identity,
+        final boolean isTellingLeaders,
+        final Listener listener)
     {
+        this.isTellingLeaders = isTellingLeaders;
         this.client = client;
         this.listener = listener;
         greeting = GatewayProtocol.greeting(identity);
@@ -148,7 +162,12 @@ final class ClusterLink implements PushListener
     /** Each of these returns false if the link cannot take the command now. */
     boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isAttached || unechoedLength >= ECHO_LENGTH && !askForEcho() || client.offer(buffer, offset, length) < 0)
+        if (isAttached && isTellingDue)
+        {
+            isTellingDue = client.offer(echoes.buffer, 0, echoes.echo(GatewayProtocol.TELLS_LEADERS)) < 0;
+        }
+        if (!isAttached || isTellingDue || unechoedLength >= ECHO_LENGTH && !askForEcho() ||
+            client.offer(buffer, offset, length) < 0)
         {
             return false;
         }
@@ -202,7 +221,7 @@ final class ClusterLink implements PushListener
         receivedEchoes = Math.max(receivedEchoes, number);
         if (GatewayProtocol.ATTACHED == number && 0 != greetingId)
         {
-            listener.onListEnd(true);
+            onListEnd(true);
             isAttached = true;
         }
         else if (GatewayProtocol.LIST_BEGIN == number && isAttached)
@@ -212,8 +231,15 @@ final class ClusterLink implements PushListener
         else if (GatewayProtocol.LIST_END == number && isAttached)
         {
             receivedEchoes = askedEchoes;
-            listener.onListEnd(false);
+            onListEnd(false);
         }
+    }
+
+    private void onListEnd(final boolean isAfterGreeting)
+    {
+        listedTerm = client.term();
+        isTellingDue = isTellingLeaders;
+        listener.onListEnd(isAfterGreeting);
     }
 
     /** The missed messages may have opened or closed sessions, so the link asks which ones it has. */
@@ -221,6 +247,6 @@ final class ClusterLink implements PushListener
     public void onMissed(final long fromNumber, final long toNumber)
     {
         detach();
-        listener.onMissed();
+        listener.onMissed(client.term() != listedTerm);
     }
 }

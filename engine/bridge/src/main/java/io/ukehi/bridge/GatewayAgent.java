@@ -71,7 +71,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     {
         this.isTellingLeaders = isTellingLeaders;
         this.parts = parts;
-        link = new ClusterLink(parts.client, parts.identity(), this);
+        link = new ClusterLink(parts.client, parts.identity(), isTellingLeaders, this);
         memberId = parts.settings.clusterMemberId();
         timeoutNs = parts.settings.sessionTimeoutNs();
     }
@@ -519,8 +519,13 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     }
 
     @Override
-    public void onMissed()
+    public void onMissed(final boolean isAtNewLeader)
     {
+        if (isAtNewLeader && isTellingLeaders)
+        {
+            // The link takes its sessions over again, and so the clients hear of the new leader.
+            return;
+        }
         sessions.stream().filter(GatewayAgent::isInCluster).forEach(session -> session.problem =
             "the service has sent more messages at once than the members keep: raise ukehi.push.retention");
     }

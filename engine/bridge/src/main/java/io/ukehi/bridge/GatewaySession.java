@@ -118,7 +118,7 @@ final class GatewaySession implements SessionProxy
 
     /**
      * Whether a message with this term counts. What the client has sent before it heard of a new leader counts until
-     * something later arrives, so the messages stay in order, and few are lost.
+     * something later arrives. It shows that the client lives, and the members decide whether the service gets it.
      */
     boolean accept(final long ofMessage)
     {

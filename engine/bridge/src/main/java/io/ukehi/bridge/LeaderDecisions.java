@@ -23,8 +23,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   1 timer     kind (4) | id (8) | deadline in nanoseconds (8)
  *   2 message   kind (4) | position at which it was sent (8) | length (4) | bytes
  *   3 closing   kind (4) | session id (8) | Aeron's reason (4)
+ *   4 message   as 2, and the leader has a further one from the same position
+ *   5 piece     as 2: a part of a message that is too long for an entry. The next message in this term ends it
  * </pre>
- * A message that is too long for an entry has the length -1 and no bytes, and each member takes its own copy.
  * <p>
  * Before the first decision of a cluster, each member runs these events itself, as release 0.3.0 does. So a log of that
  * release means what it meant there. The path of an event allocates nothing.
@@ -34,7 +35,8 @@ final class LeaderDecisions implements Decider
     private static final int TIMER = 1;
     private static final int MESSAGE = 2;
     private static final int CLOSING = 3;
-    private static final int OWN_COPY = -1;
+    private static final int MESSAGE_OF_SEVERAL = 4;
+    private static final int PIECE = 5;
     private static final int ID_OFFSET = Integer.BYTES;
     private static final int VALUE_OFFSET = ID_OFFSET + Long.BYTES;
     private static final int TIMER_LENGTH = VALUE_OFFSET + Long.BYTES;
@@ -64,6 +66,8 @@ final class LeaderDecisions implements Decider
     private MutableDirectBuffer out;
     private int outLength;
     private int maxOutLength;
+    /** Of the last message in the decision that is being written; 0 if it has none. */
+    private int messageOffset;
 
     LeaderDecisions(final ServiceHost host, final BridgeState state, final SessionRouter sessions)
     {
@@ -83,18 +87,26 @@ final class LeaderDecisions implements Decider
     void onNewTerm(final long index)
     {
         isUnused |= index <= FIRST_TERM_INDEX;
-        outlived.clear();
-        if (host.isLeading() && !hasLed && null != engine && !engine.hasFollowed() && isWanted && !isKeepingSessions)
+        if (null == engine || engine.hasFollowed())
         {
-            outlived.addAll(state.sessions);
+            outlived.clear();
+        }
+        else if (host.isLeading() && !hasLed && isWanted && !isKeepingSessions)
+        {
+            outlived.addAll(state.sessions.reversed());
         }
         hasLed |= host.isLeading();
     }
 
-    /** The service gets a command, or a snapshot that may contain some. */
+    /** The service gets a command or a timer, or a snapshot that may contain some. */
     void onUse()
     {
         isUnused = false;
+        if (!state.isDecided)
+        {
+            // An upgrade holds the first decision back, which must not end sessions in the middle of their work.
+            outlived.clear();
+        }
     }
 
     @Override
@@ -131,7 +143,8 @@ final class LeaderDecisions implements Decider
         outLength = Long.BYTES;
         encodeClosings(outlived, CloseReason.TIMEOUT);
         encodeClosings(state.closing, CloseReason.SERVICE_ACTION);
-        engine.timers().visitDue(clusterTimeNs, timerLimit, timerEncoder);
+        // The members note when a timer was set only after the first decision, so that one cannot fire any.
+        engine.timers().visitDue(clusterTimeNs, state.isDecided ? timerLimit : 0, timerEncoder);
         return outLength;
     }
 
@@ -161,7 +174,13 @@ final class LeaderDecisions implements Decider
     {
         if (ServiceHost.OWN_TIMER == timerId)
         {
+            messageOffset = 0;
             state.ownMessages.forEach(messageEncoder);
+            if (0 == messageOffset && state.ownMessages.count() > 0)
+            {
+                // The timer keeps its place, so that the next decision begins with this message.
+                return false;
+            }
         }
         if (!hasRoom(TIMER_LENGTH))
         {
@@ -176,19 +195,23 @@ final class LeaderDecisions implements Decider
 
     private boolean encodeMessage(final DirectBuffer buffer, final int offset, final int length, final int next)
     {
-        final int messageLength = length - OwnMessages.STAMP_LENGTH;
-        if (!hasRoom(HEAD_LENGTH + messageLength))
+        final long stamp = buffer.getLong(offset);
+        if (0 != messageOffset && stamp == out.getLong(messageOffset + ID_OFFSET, LITTLE_ENDIAN))
+        {
+            out.putInt(messageOffset, MESSAGE_OF_SEVERAL, LITTLE_ENDIAN);
+        }
+        final int from = OwnMessages.STAMP_LENGTH + (0 == messageOffset ? state.pieceLength : 0);
+        if (!hasRoom(HEAD_LENGTH + length - from))
         {
             return false;
         }
-        final boolean fits = outLength + HEAD_LENGTH + messageLength <= maxOutLength;
-        encodeHead(MESSAGE, buffer.getLong(offset), fits ? messageLength : OWN_COPY);
-        if (fits)
-        {
-            out.putBytes(outLength, buffer, offset + OwnMessages.STAMP_LENGTH, messageLength);
-            outLength += messageLength;
-        }
-        return true;
+        final int taken = Math.min(length - from, maxOutLength - outLength - HEAD_LENGTH);
+        final boolean isWhole = from + taken == length;
+        messageOffset = isWhole ? outLength : 0;
+        encodeHead(isWhole ? MESSAGE : PIECE, stamp, taken);
+        out.putBytes(outLength, buffer, offset + from, taken);
+        outLength += taken;
+        return isWhole;
     }
 
     @Override
@@ -214,10 +237,9 @@ final class LeaderDecisions implements Decider
             {
                 sessions.end(state.session(id), CloseReason.get(value));
             }
-            else if (MESSAGE == kind)
+            else if (TIMER != kind)
             {
-                host.onOwnMessage(id, OWN_COPY == value ? null : buffer, at + HEAD_LENGTH, value);
-                isOwnTimerUsed = true;
+                isOwnTimerUsed |= onOwnMessage(kind, id, buffer, at + HEAD_LENGTH, value);
             }
             else if (ServiceHost.OWN_TIMER == id)
             {
@@ -236,6 +258,22 @@ final class LeaderDecisions implements Decider
         }
         outlived.removeIf(isEnded);
         return count;
+    }
+
+    /** Returns false if the message is not complete yet. */
+    private boolean onOwnMessage(
+        final int kind, final long stamp, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (PIECE != kind && 0 == state.pieceLength)
+        {
+            state.ownMessages.onDelivered(stamp, MESSAGE == kind, buffer, offset, length);
+            host.onMessage(null, buffer, offset, length);
+            return true;
+        }
+        state.piece.putBytes(state.pieceLength, buffer, offset, length);
+        final int joinedLength = state.pieceLength + length;
+        state.pieceLength = PIECE == kind ? joinedLength : 0;
+        return PIECE != kind && onOwnMessage(kind, stamp, state.piece, 0, joinedLength);
     }
 
     /**
@@ -264,7 +302,7 @@ final class LeaderDecisions implements Decider
         return switch (buffer.getInt(at, LITTLE_ENDIAN))
         {
             case TIMER -> TIMER_LENGTH;
-            case MESSAGE -> HEAD_LENGTH + Math.max(0, buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN));
+            case MESSAGE, MESSAGE_OF_SEVERAL, PIECE -> HEAD_LENGTH + buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN);
             case CLOSING -> HEAD_LENGTH;
             default -> throw new IllegalStateException("a later release has written this entry: upgrade this member");
         };

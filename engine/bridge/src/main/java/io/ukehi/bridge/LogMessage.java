@@ -24,7 +24,8 @@ final class LogMessage
     private static final int POSITION_BITS = 30;
 
     final Header header = new Header(0, POSITION_BITS);
-    private final UnsafeBuffer single = new UnsafeBuffer(ByteBuffer.allocateDirect(Configuration.mtuLength()));
+    private final UnsafeBuffer single =
+        new UnsafeBuffer(ByteBuffer.allocateDirect(Configuration.mtuLength()).order(LITTLE_ENDIAN));
     private final UnsafeBuffer assembled = new UnsafeBuffer(new byte[0]);
 
     /** Returns the frame, which lacks only the session's header. */

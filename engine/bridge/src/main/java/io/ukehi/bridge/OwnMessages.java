@@ -1,9 +1,9 @@
 package io.ukehi.bridge;
 
-import io.aeron.cluster.client.ClusterException;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.ExpandableRingBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The messages that the service has sent to itself and not yet got, oldest first. Each has a stamp, which is the
@@ -22,48 +22,71 @@ final class OwnMessages
     int lastLength;
     private final ExpandableRingBuffer ring = new ExpandableRingBuffer(0, ExpandableRingBuffer.MAX_CAPACITY, false);
     private final ExpandableRingBuffer.MessageConsumer taker = this::take;
+    private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[0]);
+    private final UnsafeBuffer found = new UnsafeBuffer(new byte[0]);
     private int count;
     private int totalLength;
     private long maxStamp;
+    private boolean isComparing;
 
     int count()
     {
         return count;
     }
 
+    /** Whether the messages exceed what a service may have pending. It is the same on members with the same ones. */
+    boolean isFull()
+    {
+        return totalLength + 2L * Long.BYTES * count > MAX_LENGTH;
+    }
+
     void add(final long stamp, final DirectBuffer buffer, final int offset, final int length)
     {
         Outgoing.checkLength(length);
-        // The room in the ring depends on its history, so it differs between members.
-        if (totalLength + 2L * Long.BYTES * count > MAX_LENGTH)
-        {
-            throw new ClusterException("the service has sent itself 256 MiB of messages that it has not handled yet");
-        }
         last.putLong(0, stamp);
         last.putBytes(STAMP_LENGTH, buffer, offset, length);
-        ring.append(last, 0, STAMP_LENGTH + length);
+        if (!ring.append(last, 0, STAMP_LENGTH + length))
+        {
+            throw new OutOfMemoryError("the service has sent itself 1 GiB of messages that it has not handled yet");
+        }
         count++;
         totalLength += length;
     }
 
-    /** Takes the oldest message with a stamp, and drops older ones. Returns false if there is none. */
-    boolean take(final long stamp)
+    /** Moves the oldest message to {@link #last}. */
+    void takeOldest()
     {
-        maxStamp = stamp;
-        for (int before = count; count > 0; before = count)
+        take(Long.MAX_VALUE, false, 1);
+    }
+
+    /**
+     * Forgets this member's copies of a message that the leader has delivered, and of those before it.
+     *
+     * @param isLast whether the leader has no further message with this stamp. Until then only equal bytes show which
+     *               one is the copy.
+     */
+    void onDelivered(
+        final long stamp, final boolean isLast, final DirectBuffer buffer, final int offset, final int length)
+    {
+        take(isLast ? stamp : stamp - 1, false, Integer.MAX_VALUE);
+        if (!isLast)
         {
-            ring.consume(taker, 1);
-            if (before == count || stamp == last.getLong(0))
-            {
-                return before != count;
-            }
+            wanted.wrap(buffer, offset, length);
+            take(stamp, true, 1);
         }
-        return false;
+    }
+
+    private void take(final long toStamp, final boolean mustEqual, final int limit)
+    {
+        maxStamp = toStamp;
+        isComparing = mustEqual;
+        ring.consume(taker, limit);
     }
 
     private boolean take(final DirectBuffer buffer, final int offset, final int length, final int next)
     {
-        if (buffer.getLong(offset) > maxStamp)
+        found.wrap(buffer, offset + STAMP_LENGTH, length - STAMP_LENGTH);
+        if (buffer.getLong(offset) > maxStamp || isComparing && 0 != found.compareTo(wanted))
         {
             return false;
         }

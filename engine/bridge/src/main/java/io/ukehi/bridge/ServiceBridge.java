@@ -30,7 +30,8 @@ import org.agrona.DirectBuffer;
  * session begins with the first command. A command of the embedding program is a message without a session.
  * <p>
  * The node's thread makes all calls of the service. An exception of the service goes to the error handler, and the next
- * message follows. An {@link Error}, an {@code AgentTerminationException} and a failed start stop the node.
+ * message follows. An {@link Error}, an {@code AgentTerminationException} and a failed start stop the node. A node that
+ * stops by itself runs the context's termination hook.
  * <p>
  * As in Aeron Cluster, the leader decides on timers, on the closing of sessions and on the service's messages to
  * itself; all sessions end when all members start again; and members take a snapshot only when an operator or a
@@ -46,6 +47,8 @@ public final class ServiceBridge implements StateMachine
     private final BridgeState state;
     private final SessionRouter sessions;
     private final LeaderDecisions decisions;
+    /** Null if a program calls the bridge with other services than the engine's. */
+    private EngineServices engine;
     private boolean hasSnapshots = true;
     private boolean hasSnapshotThread;
     /** Null unless a snapshot is being loaded. */
@@ -187,8 +190,9 @@ public final class ServiceBridge implements StateMachine
     @Override
     public void onStart(final Services services)
     {
-        if (services instanceof final EngineServices engine)
+        if (services instanceof final EngineServices ofEngine)
         {
+            engine = ofEngine;
             engine.allowUnequalMessages();
             engine.paceBy(state::isGateway);
             // Nothing shows that the snapshot restores the service, and Aeron Cluster has perhaps never asked for one.
@@ -213,6 +217,7 @@ public final class ServiceBridge implements StateMachine
     public void onTimer(final CommandHeader header, final long timerId)
     {
         host.onEntry(header.clusterTimeNs());
+        decisions.onUse();
         if (ServiceHost.OWN_TIMER == timerId)
         {
             host.deliverOwnMessages();
@@ -269,6 +274,7 @@ public final class ServiceBridge implements StateMachine
         dropService();
         state.clear();
         decisions.onUse();
+        state.isDecidedAfterImport = null != engine && decisions.isWanted;
         feeder = new SnapshotFeeder(host, state);
         return feeder;
     }
@@ -285,6 +291,13 @@ public final class ServiceBridge implements StateMachine
         try (host)
         {
             dropService();
+        }
+        finally
+        {
+            if (null != engine && engine.hasFailed())
+            {
+                host.runTerminationHook();
+            }
         }
     }
 

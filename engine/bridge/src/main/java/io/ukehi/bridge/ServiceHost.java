@@ -18,6 +18,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.ukehi.internal.aeron.AeronInternals;
 import io.ukehi.internal.checksum.XxHash64;
+import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Services;
@@ -58,6 +59,8 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     /** The bridge warns after each so many bytes of log without a snapshot. */
     private static final long LONG_LOG_LENGTH = 4L << 30;
 
+    private static final long HOOK_WAIT_MS = 1000;
+
     /** A place in the service's context that only Aeron's container fills, as a NullPointerException names it. */
     private static final Pattern MISSING =
         Pattern.compile("ClusteredServiceContainer\\$Context\\.(\\w+)\\(\\)\" is null");
@@ -83,6 +86,8 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     private final SessionMessageHeaderEncoder sessionHeader = new SessionMessageHeaderEncoder();
     private final Runnable claimsFinisher;
     private long warningPosition = LONG_LOG_LENGTH;
+    private long timerWarningNs = Long.MIN_VALUE;
+    private boolean hasRunHook;
     /** Null before its start. */
     private ClusteredService service;
     private boolean hasBackgroundWork;
@@ -230,9 +235,8 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         if (state.position >= warningPosition)
         {
             warningPosition += LONG_LOG_LENGTH;
-            context.errorHandler().onError(new ClusterException("the log has grown by " + (LONG_LOG_LENGTH >> 30) +
-                " GiB without a snapshot, and will fill the disk: run \"ukehi snapshot\" from time to time, or set " +
-                "ukehi.snapshot.entries", AeronException.Category.WARN));
+            warn("the log has grown by " + (LONG_LOG_LENGTH >> 30) + " GiB without a snapshot, and will fill the " +
+                "disk: run \"ukehi snapshot\" from time to time, or set ukehi.snapshot.entries");
         }
     }
 
@@ -241,6 +245,9 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         // The service starts before the term that it may lead.
         service();
         state.term = entry.term();
+        // A snapshot of version 1 does not have it, and members that loaded one must have the same as the others.
+        state.termIndex = state.isDecided ? entry.index() : 0;
+        state.pieceLength = 0;
         state.appVersion = Math.max(state.appVersion, entry.rulesVersion());
         onEntry(entry.clusterTimeNs());
         // Most of them may be due by now, and must still come by their deadlines.
@@ -300,32 +307,10 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     {
         for (int left = state.ownMessages.count(); left > 0; left--)
         {
-            onOwnMessage(0, null, 0, 0);
-        }
-        scheduleOwnMessages();
-    }
-
-    /**
-     * Delivers a message that the service has sent to itself, and forgets this member's copy of it.
-     *
-     * @param buffer null if the message is that copy.
-     */
-    void onOwnMessage(final long stamp, final DirectBuffer buffer, final int offset, final int length)
-    {
-        final boolean hasCopy = state.ownMessages.take(stamp);
-        if (null != buffer)
-        {
-            onMessage(null, buffer, offset, length);
-        }
-        else if (hasCopy)
-        {
+            state.ownMessages.takeOldest();
             onMessage(null, state.ownMessages.last, OwnMessages.STAMP_LENGTH, state.ownMessages.lastLength);
         }
-        else
-        {
-            throw new ClusterException("only the leader's service has sent itself a message that is longer than " +
-                "ukehi.max.command.length, so this member cannot get it: raise that setting, and replace this member");
-        }
+        scheduleOwnMessages();
     }
 
     private void putSessionHeader(final MutableDirectBuffer buffer, final int offset, final long sessionId)
@@ -376,13 +361,33 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
             isInEvent = false;
             if (error instanceof AgentTerminationException)
             {
-                context.terminationHook().run();
+                runTerminationHook();
             }
             LangUtil.rethrowUnchecked(error);
         }
         // What a service does without its driver must not become a part of its state.
         driver.check();
         context.countedErrorHandler().onError(explained(error));
+    }
+
+    /**
+     * Tells the program once that the service ends although nobody has closed the node. The hook has a thread of its
+     * own, because it may close the node or exit, and both wait for the node's thread.
+     */
+    void runTerminationHook()
+    {
+        if (!hasRunHook)
+        {
+            hasRunHook = true;
+            try
+            {
+                Thread.ofPlatform().name("ukehi-termination-hook").start(context.terminationHook()).join(HOOK_WAIT_MS);
+            }
+            catch (final InterruptedException ignore)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Aeron's context is a final class, so the bridge cannot refuse the call that asks for what it lacks. */
@@ -444,6 +449,10 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     @Override
     public void send(final DirectBuffer buffer, final int offset, final int length)
     {
+        if (!state.isDecided && state.ownMessages.isFull())
+        {
+            throw new ClusterException("the service has sent itself 256 MiB of messages that it has not handled yet");
+        }
         state.addOwnMessage(buffer, offset, length);
         if (1 == state.ownMessages.count())
         {
@@ -474,17 +483,36 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
     }
 
     /**
-     * At the limit the service gets an exception, on every member alike. It would repeat its call for ever after
-     * {@code false}, because no timer fires while it waits.
+     * While each member decides, the service gets an exception at the limit, on every member alike. It would repeat its
+     * call for ever after {@code false}, because no timer fires while it waits. Where the leader decides, the members'
+     * timers may differ, and an exception on some would make their states differ. The limit then only causes a warning.
      */
     private void setTimer(final long timerId, final long deadlineNs)
     {
-        if (!services.schedule(timerId, deadlineNs))
+        if (services.schedule(timerId, deadlineNs))
         {
-            throw new ClusterException("timer " + timerId + " is not set, because the limit of " +
-                services.timerLimit() + " pending timers is reached: raise ukehi.timer.limit or the heap (-Xmx) on " +
-                "all members");
+            return;
         }
+        final String cause = "the limit of " + services.timerLimit() + " pending timers is reached: raise " +
+            "ukehi.timer.limit or the heap (-Xmx) on all members";
+        if (!state.isDecided || !(services instanceof final EngineServices engine))
+        {
+            throw new ClusterException("timer " + timerId + " is not set, because " + cause);
+        }
+        if (!engine.scheduleBeyondLimit(timerId, deadlineNs))
+        {
+            throw new OutOfMemoryError("the service has " + Services.MAX_TIMERS + " pending timers");
+        }
+        if (state.timeNs >= timerWarningNs)
+        {
+            timerWarningNs = state.timeNs + TimeUnit.MINUTES.toNanos(1);
+            warn("the service's timers may exhaust the heap, because " + cause);
+        }
+    }
+
+    private void warn(final String text)
+    {
+        context.errorHandler().onError(new ClusterException(text, AeronException.Category.WARN));
     }
 
     @Override

@@ -69,10 +69,9 @@ final class SessionRouter
             session = add(owner, 0, BridgeSession.NO_GATEWAY, "",
                 null == entry.client() ? NO_BYTES : entry.client().name().getBytes(StandardCharsets.UTF_8));
             host.onSessionOpen(session);
-            if (session.isClosing)
+            if (session.isClosing && !state.isDecided)
             {
-                // The service refuses this client, so it must not get the command that has opened the session.
-                end(state.isDecided ? session : null, CloseReason.SERVICE_ACTION);
+                // The service refuses this client. Where the leader decides, only its service may have done that.
                 return;
             }
         }
@@ -163,8 +162,7 @@ final class SessionRouter
                 case SessionMessageHeaderDecoder.TEMPLATE_ID -> onMessage(owner);
                 case SessionOpenEventDecoder.TEMPLATE_ID -> onOpen(owner);
                 case SessionCloseEventDecoder.TEMPLATE_ID -> onClose(owner);
-                case SessionKeepAliveDecoder.TEMPLATE_ID ->
-                    push(owner, out.echo(echo.wrapAndApplyHeader(command, 0, header).clusterSessionId()));
+                case SessionKeepAliveDecoder.TEMPLATE_ID -> onEcho(owner);
                 default -> throw new IllegalArgumentException("template " + header.templateId());
             }
         }
@@ -174,12 +172,25 @@ final class SessionRouter
         }
     }
 
+    private void onEcho(final long owner)
+    {
+        final long number = echo.wrapAndApplyHeader(command, 0, header).clusterSessionId();
+        if (GatewayProtocol.TELLS_LEADERS == number && state.isDecided)
+        {
+            state.tellingGateways.add(owner);
+        }
+        push(owner, out.echo(number));
+    }
+
     private void onMessage(final long owner)
     {
         final long id = message.wrapAndApplyHeader(command, 0, header).clusterSessionId();
         command.checkLimit(HEADER);
         final BridgeSession session = state.session(id);
-        if (null != session && owner == session.owner)
+        // A client that hears of a new leader sends again what was not answered, so that must not run later too.
+        final boolean isOutdated =
+            message.leadershipTermId() < state.termIndex && state.tellingGateways.contains(owner);
+        if (null != session && owner == session.owner && !isOutdated)
         {
             host.onMessage(session, command, HEADER, command.capacity() - HEADER);
         }

@@ -31,7 +31,7 @@ final class SnapshotFeeder implements SnapshotLoader, AutoCloseable
     {
         this.host = host;
         this.state = state;
-        spool = new Spool(host.scratchDirectoryName);
+        spool = new Spool(host.scratchDirectoryName, Long.MAX_VALUE);
         host.isLent = true;
     }
 

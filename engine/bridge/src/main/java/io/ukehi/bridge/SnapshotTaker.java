@@ -83,7 +83,8 @@ final class SnapshotTaker implements SnapshotTask
     private void begin()
     {
         final ClusteredService service = host.service();
-        spool = new Spool(host.scratchDirectoryName);
+        spool = new Spool(host.scratchDirectoryName,
+            null == host.scratchDirectoryName ? Long.MAX_VALUE : Runtime.getRuntime().maxMemory() / 4);
         state.records().forEach(record -> spool.write(record, 0, record.capacity()));
         host.isLent = true;
         if (hasOwnThread)

@@ -1,7 +1,9 @@
 package io.ukehi.bridge;
 
+import io.aeron.cluster.client.ClusterException;
 import io.ukehi.statemachine.SnapshotWriter;
 import java.io.EOFException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,8 +26,11 @@ final class Spool implements SnapshotWriter, AutoCloseable
 {
     static final int HEAP_LENGTH = 16 * 1024 * 1024;
 
-    /** @param bytes null if the record is the next one in the file. */
-    private record Piece(byte[] bytes, int length)
+    /** The file leaves so much of the disk to the log, beside the room for the snapshot itself. */
+    private static final long RESERVE_LENGTH = 256L * 1024 * 1024;
+
+    /** @param bytes null if the record is the next one in the file, which then has this checksum. */
+    private record Piece(byte[] bytes, int length, long checksum)
     {
     }
 
@@ -32,12 +38,18 @@ final class Spool implements SnapshotWriter, AutoCloseable
     /** Null once the file has failed, or if there is no directory for one. */
     private String directoryName;
     private FileChannel file;
+    private final long maxHeapLength;
     private long heapLength;
+    private long fileLength;
     private long readPosition;
 
-    /** @param directoryName where the file may be; null if all records have to stay on the heap. */
-    Spool(final String directoryName)
+    /**
+     * @param directoryName where the file may be; null if all records have to stay on the heap.
+     * @param maxHeapLength the most bytes that may stay on the heap if the disk has no room.
+     */
+    Spool(final String directoryName, final long maxHeapLength)
     {
+        this.maxHeapLength = maxHeapLength;
         this.directoryName = directoryName;
     }
 
@@ -48,13 +60,29 @@ final class Spool implements SnapshotWriter, AutoCloseable
         buffer.getBytes(offset, bytes);
         final boolean isInFile = heapLength + length > HEAP_LENGTH && null != directoryName && append(bytes);
         heapLength += isInFile ? 0 : length;
-        return pieces.add(new Piece(isInFile ? null : bytes, length));
+        if (heapLength > maxHeapLength)
+        {
+            throw new ClusterException("the snapshot is given up, because neither the disk nor the heap has room for " +
+                "its temporary copy: keep twice the snapshot's size free on the disk of the data directory");
+        }
+        return pieces.add(isInFile ? new Piece(null, length, checksum(bytes)) : new Piece(bytes, length, 0));
+    }
+
+    private static long checksum(final byte[] bytes)
+    {
+        final CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return crc.getValue();
     }
 
     private boolean append(final byte[] bytes)
     {
         try
         {
+            if (new File(directoryName).getUsableSpace() < fileLength + RESERVE_LENGTH)
+            {
+                return false;
+            }
             if (null == file)
             {
                 // Only the owner can read the file, and the JDK removes its name at once.
@@ -65,6 +93,7 @@ final class Spool implements SnapshotWriter, AutoCloseable
             {
                 file.write(rest);
             }
+            fileLength += bytes.length;
             return true;
         }
         catch (final IOException ignore)
@@ -79,12 +108,12 @@ final class Spool implements SnapshotWriter, AutoCloseable
     DirectBuffer poll()
     {
         final Piece piece = pieces.poll();
-        return null == piece ? null : new UnsafeBuffer(null == piece.bytes ? read(piece.length) : piece.bytes);
+        return null == piece ? null : new UnsafeBuffer(null == piece.bytes ? read(piece) : piece.bytes);
     }
 
-    private byte[] read(final int length)
+    private byte[] read(final Piece piece)
     {
-        final ByteBuffer bytes = ByteBuffer.allocate(length);
+        final ByteBuffer bytes = ByteBuffer.allocate(piece.length);
         try
         {
             while (bytes.hasRemaining())
@@ -94,12 +123,17 @@ final class Spool implements SnapshotWriter, AutoCloseable
                     throw new EOFException("the file is too short");
                 }
             }
+            // The file gets no fsync, so only this shows that the disk has lost a write.
+            if (checksum(bytes.array()) != piece.checksum)
+            {
+                throw new IOException("the disk has returned other bytes than were written");
+            }
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException("cannot read the temporary copy of the service's snapshot", ex);
         }
-        readPosition += length;
+        readPosition += piece.length;
         return bytes.array();
     }
 

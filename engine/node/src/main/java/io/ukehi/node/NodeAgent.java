@@ -466,6 +466,10 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         {
             nodeEvents.awaitLogger();
         }
+        if (null != failure)
+        {
+            replica.onFailure();
+        }
         closePart(replica::stop);
         closePart(commands::close);
         closePart(admin::close);

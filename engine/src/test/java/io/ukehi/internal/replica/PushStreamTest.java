@@ -1,16 +1,12 @@
 package io.ukehi.internal.replica;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
 import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.push.MessagesMissedException;
 import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
@@ -26,6 +22,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A client that receives what a replica's state machine sends, over a link that a test may spoil. */
 class PushStreamTest extends PushHarness implements StreamSink
@@ -144,6 +145,18 @@ class PushStreamTest extends PushHarness implements StreamSink
         send("b");
         exchange();
         assertEquals(List.of("1hello", "2a", "3b"), heard);
+    }
+
+    @Test
+    void shouldEndASubscriptionWithoutALimitWithItsTerm()
+    {
+        ((EngineServices)echo.services).paceBy(id -> true);
+        client.toSession(listener);
+        exchange();
+        assertEquals(1, streams.count());
+        replica.raft().stepDown();
+        streams.doWork(nowNs);
+        assertEquals(0, streams.count());
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.PushSearch;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.raft.Role;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -44,6 +45,8 @@ public final class PushSource implements StreamSource
     private static final int FILTER_OFFSET = 16;
     /** Longest filter in bytes. */
     private static final int MAX_FILTER_LENGTH = 8192;
+    /** A client asks once a second, so a subscription that has been silent for longer is probably left over. */
+    private static final long IN_USE_NS = 2_000_000_000L;
 
     private final Replica replica;
     private final Pushes pushes;
@@ -65,6 +68,8 @@ public final class PushSource implements StreamSource
         final DirectBuffer filter;
         final EndCheck end = new EndCheck();
         final PushPacing.Place place = new PushPacing.Place();
+        /** The term in which this member began to wait for the client; 0 if it does not. */
+        long pacedTerm;
         /** Index for the record of progress. */
         long progress;
         /** The last one that was sent. */
@@ -111,6 +116,12 @@ public final class PushSource implements StreamSource
         {
             return false;
         }
+        if (0 != wanted.pacedTerm && wanted.pacedTerm != leadingTerm())
+        {
+            // The client tells only its new leader when it ends a subscription, and this one has no limit.
+            subscription.end(StreamCode.UNKNOWN, 0);
+            return false;
+        }
         if (SESSION == wanted.kind)
         {
             final SessionState session = replica.sessions().get(wanted.id);
@@ -123,6 +134,13 @@ public final class PushSource implements StreamSource
             {
                 subscription.end(StreamCode.UNSUPPORTED, 0);
                 return false;
+            }
+            if (0 == wanted.pacedTerm && pushes.pacing.isPaced(wanted.id) && 0 != leadingTerm() &&
+                subscription.silenceNs(nowNs) < IN_USE_NS)
+            {
+                // The client's next credit could wait behind its commands, which in turn wait for this reader.
+                subscription.waiveCredit();
+                wanted.pacedTerm = leadingTerm();
             }
         }
         else
@@ -150,6 +168,12 @@ public final class PushSource implements StreamSource
             return false;
         }
         return send(subscription, wanted, nowNs);
+    }
+
+    /** 0 if this member does not lead. */
+    private long leadingTerm()
+    {
+        return Role.LEADER == replica.raft().role() ? replica.raft().term() : 0;
     }
 
     @Override
@@ -208,11 +232,8 @@ public final class PushSource implements StreamSource
             reader.next();
             found = reader.poll();
         }
-        if (SESSION == wanted.kind && (PushReader.MESSAGE == found || PushReader.NONE == found) &&
-            pushes.pacing.isPaced(wanted.id))
+        if (0 != wanted.pacedTerm && (PushReader.MESSAGE == found || PushReader.NONE == found))
         {
-            // The client's next credit could wait behind its commands, which in turn wait for this reader.
-            subscription.waiveCredit();
             pushes.pacing.onRead(wanted.place, PushReader.NONE == found ? null : reader, nowNs);
         }
         if (progressLength > 0 && (length > 0 || PushReader.NONE == found && isProgressDue(subscription, wanted)))

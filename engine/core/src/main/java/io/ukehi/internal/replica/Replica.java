@@ -365,6 +365,12 @@ public final class Replica
 
     private int apply()
     {
+        if (Role.FOLLOWER == raft.role() && !applier.services().hasFollowed() &&
+            RaftListener.NO_LEADER != raft.leaderId() && log.termAt(raft.commitIndex()) == raft.term())
+        {
+            // A leader that is lost before it has committed anything leaves its duties after a start to the next one.
+            applier.services().onFollowing();
+        }
         applier.pushes().pacing.onCycle(nowNs);
         if (applier.isWaitingForReader())
         {
@@ -457,6 +463,12 @@ public final class Replica
                 applier.stop();
             }
         }
+    }
+
+    /** Tells the state machine that the {@link #stop()} which follows is not one that the program has asked for. */
+    public void onFailure()
+    {
+        applier.services().onFailure();
     }
 
     /** Whether the log is being replayed. */
@@ -687,10 +699,6 @@ public final class Replica
             if (Role.LEADER != role)
             {
                 pending.putAside();
-            }
-            if (RaftListener.NO_LEADER != leaderId && memberId != leaderId)
-            {
-                applier.services().onFollowing();
             }
             applier.onRoleChange(role, term);
             listener.onRoleChange(role, term, leaderId);

@@ -531,7 +531,9 @@ public final class SessionGate
             final boolean isPresent = clients.isPresent(session.clientId()) &&
                 (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
-            if (isPresent && sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT)
+            // While applying waits, the log is ahead of the silence that is known here.
+            if (isPresent && (applier.isWaitingForReader() ||
+                sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT))
             {
                 entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);
                 if (KEEP_ALIVES_IN_ENTRY == count)

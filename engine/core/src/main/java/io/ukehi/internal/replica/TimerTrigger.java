@@ -38,7 +38,8 @@ final class TimerTrigger
     private final int timerLimit;
     private long entryTerm;
     private long entryIndex;
-    private boolean isRefused;
+    /** Why the log has refused the last entry; 0 if it has not. */
+    private long refusal;
     private long retryNs;
 
     /** @param applyLimit entries that are applied in one cycle. */
@@ -61,8 +62,8 @@ final class TimerTrigger
             raft.propose(EntryType.DECISION, decision, 0, applier.services().decider().encode(
             decision, Math.max(MIN_DECISION_LENGTH, raft.maxCommandLength()), timerLimit, raft.clusterTimeNs())) :
             raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
-        isRefused = index < 0;
-        if (isRefused)
+        refusal = Math.min(0, index);
+        if (index < 0)
         {
             retryNs = nowNs + RETRY_NS;
             return 0;
@@ -90,7 +91,7 @@ final class TimerTrigger
             (applier.appliedTerm() != raft.term() || isDeciding()))
         {
             raft.wantEntry();
-            return Refusal.BACK_PRESSURED.code;
+            return Refusal.STORAGE_FULL.is(refusal) ? refusal : Refusal.BACK_PRESSURED.code;
         }
         return raft.propose(type, payload, offset, length);
     }
@@ -107,6 +108,6 @@ final class TimerTrigger
         }
         final long clusterTimeNs = raft.clusterTimeNs();
         final long dueNs = earliestNs <= clusterTimeNs ? 0 : earliestNs - clusterTimeNs;
-        return isRefused ? Math.max(dueNs, retryNs - nowNs) : dueNs;
+        return 0 != refusal ? Math.max(dueNs, retryNs - nowNs) : dueNs;
     }
 }

@@ -23,6 +23,7 @@ public final class EngineServices implements Services
     /** Only a node can have members of an older release beside it. The simulator and the test kit cannot. */
     private boolean isInNode;
     private boolean hasFollowed;
+    private boolean hasFailed;
     private boolean isWithoutDefaultSnapshots;
 
     EngineServices(final EntryCursor entry, final Sessions sessions, final Pushes pushes, final Timers timers)
@@ -83,6 +84,13 @@ public final class EngineServices implements Services
     {
         checkOpen();
         return timers.schedule(timerId, deadlineNs);
+    }
+
+    /** As {@link #schedule}, up to {@link Services#MAX_TIMERS}. For members whose timers may differ. */
+    public boolean scheduleBeyondLimit(final long timerId, final long deadlineNs)
+    {
+        checkOpen();
+        return timers.schedule(timerId, deadlineNs, MAX_TIMERS);
     }
 
     @Override
@@ -185,5 +193,16 @@ public final class EngineServices implements Services
     public void onFollowing()
     {
         hasFollowed = true;
+    }
+
+    /** Whether the node stops by itself. */
+    public boolean hasFailed()
+    {
+        return hasFailed;
+    }
+
+    public void onFailure()
+    {
+        hasFailed = true;
     }
 }

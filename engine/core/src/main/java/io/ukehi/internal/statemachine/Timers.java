@@ -103,7 +103,12 @@ public final class Timers
     /** See {@link Services#schedule}. */
     boolean schedule(final long timerId, final long deadlineNs)
     {
-        if (!cancel(timerId) && byId.size() >= (Services.SPARE_TIMER_ID == timerId ? Services.MAX_TIMERS : limit))
+        return schedule(timerId, deadlineNs, Services.SPARE_TIMER_ID == timerId ? Services.MAX_TIMERS : limit);
+    }
+
+    boolean schedule(final long timerId, final long deadlineNs, final int maxCount)
+    {
+        if (!cancel(timerId) && byId.size() >= maxCount)
         {
             return false;
         }

@@ -49,7 +49,7 @@ abstract class PushHarness
     /** Sends each command back to its session, and publishes it. */
     static final class Echo implements StateMachine
     {
-        private Services services;
+        Services services;
         final List<Long> numbers = new ArrayList<>();
 
         @Override
