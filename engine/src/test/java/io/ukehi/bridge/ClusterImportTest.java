@@ -151,7 +151,7 @@ class ClusterImportTest
     @Test
     void shouldEndTheImportedSessionsAsAeronClusterDoesAtItsStart() throws IOException
     {
-        runOld(new ScriptedService(), false);
+        final Client client = runOld(new ScriptedService(), false);
         importOld(false);
         ClusterRestore.prepare(directory.resolve("backup"), cluster.members, 0).restore(1, directory.resolve("node-1"));
         cluster.start(context -> context);
@@ -161,6 +161,9 @@ class ClusterImportTest
         cluster.await(() -> cluster.services[1].events.contains("close 1 TIMEOUT") ||
             System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(15));
         assertTrue(cluster.services[1].events.contains("close 1 TIMEOUT"));
+        cluster.gateway(cluster.gatewayContext(0));
+        cluster.await(client.cluster::isClosed);
+        assertTrue(client.received.contains("CLOSED TIMEOUT"), "the client has waited for its own timeout");
     }
 
     @Test

@@ -90,10 +90,12 @@ final class LeaderDecisions implements Decider
         if (null == engine || engine.hasFollowed())
         {
             outlived.clear();
+            sessions.untold.clear();
         }
         else if (host.isLeading() && !hasLed && isWanted && !isKeepingSessions)
         {
             outlived.addAll(state.sessions.reversed());
+            sessions.untold.addAll(state.sessions);
         }
         hasLed |= host.isLeading();
     }

@@ -13,6 +13,7 @@ import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SessionEnd;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -31,6 +32,8 @@ final class SessionRouter
     private static final int HEADER = AeronCluster.SESSION_HEADER_LENGTH;
     private static final byte[] NO_BYTES = new byte[0];
 
+    /** Sessions that this leader ends because all members have started. Only its own messages depend on them. */
+    final List<BridgeSession> untold = new ArrayList<>();
     private final ServiceHost host;
     private final BridgeState state;
     private final GatewayProtocol out = new GatewayProtocol();
@@ -112,6 +115,20 @@ final class SessionRouter
         state.addGateway(owner, gateway);
         adopt(owner, gateway);
         push(owner, out.echo(GatewayProtocol.ATTACHED));
+        untold.removeIf(session -> tellEnd(session, owner, gateway));
+    }
+
+    /** The gateway of such a session was gone at its end, and its client would wait for its own long timeout. */
+    private boolean tellEnd(final BridgeSession session, final long owner, final BridgeState.Gateway gateway)
+    {
+        if (!session.isOfGateway() || !session.fits(gateway.group()) || null != state.session(session.id()))
+        {
+            return false;
+        }
+        push(owner, out.open(
+            GatewayProtocol.TAKEN_OVER, session.id(), session.responseStreamId(), session.responseChannel(), NO_BYTES));
+        push(owner, out.close(session.id(), CloseReason.TIMEOUT));
+        return true;
     }
 
     private void detach(final long owner)
