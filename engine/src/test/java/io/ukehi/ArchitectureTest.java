@@ -218,7 +218,7 @@ class ArchitectureTest
     @Test
     void shouldNeedAeronClusterOnlyForTheBridge()
     {
-        noClasses().that().resideOutsideOfPackage(packageOf("bridge"))
+        noClasses().that().resideOutsideOfPackages(packageOf("bridge"), packageOf("internal.cli.bridge"))
             .and().haveNameNotMatching(".*\\.BridgeCommand\\$GatewaySettings")
             .should().dependOnClassesThat().resideInAnyPackage("io.aeron.cluster..", "io.aeron.archive..")
             .check(ENGINE);
