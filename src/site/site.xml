@@ -21,6 +21,7 @@
             <item name="Concepts" href="concepts.html"/>
             <item name="Compare" href="compare.html"/>
             <item name="Coming from Aeron Cluster" href="aeron-cluster.html"/>
+            <item name="Check a service of Aeron Cluster" href="bridge-check.html"/>
             <item name="Tutorial" href="tutorial.html"/>
             <item name="A ledger on buffers" href="ledger.html"/>
             <item name="Test your state machine" href="test-your-machine.html"/>

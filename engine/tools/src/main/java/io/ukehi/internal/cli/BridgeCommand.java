@@ -34,10 +34,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "bridge",
     description = "Serves clients of Aeron Cluster, and imports its state.",
-    subcommands = {BridgeCommand.Gateway.class, BridgeCommand.Import.class})
+    subcommands = {BridgeCommand.Gateway.class, BridgeCommand.Import.class, BridgeCheckCommand.class})
 final class BridgeCommand
 {
-    private static void checkJars()
+    static void checkJars()
     {
         if (Stream.of("cluster/RecordingLog", "archive/CatalogView").anyMatch(
             name -> null == BridgeCommand.class.getClassLoader().getResource("io/aeron/" + name + ".class")))

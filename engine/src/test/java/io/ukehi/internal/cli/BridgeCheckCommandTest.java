@@ -1,0 +1,127 @@
+package io.ukehi.internal.cli;
+
+import io.ukehi.internal.os.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.json.JSONArray;
+import org.json.JSONObject;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** {@code ukehi bridge check} with a client program, and with wrong arguments. */
+@Timeout(180)
+class BridgeCheckCommandTest
+{
+    private static final String FIXTURES = "io.ukehi.internal.cli.bridge.";
+
+    @TempDir
+    private Path directory;
+
+    private final String ingress = "0=localhost:" + FreePorts.pick(1)[0];
+
+    private static List<String> java(final String... args)
+    {
+        final List<String> command = new ArrayList<>(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(args));
+        return command;
+    }
+
+    /** Runs a check in a process, which must fail, print one object, and leave no files. */
+    private JSONObject failedCheck(final String service, final List<String> client)
+        throws IOException, InterruptedException
+    {
+        final Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        final List<String> command = java("-Djava.io.tmpdir=" + temporary, "io.ukehi.cli.UkehiTool", "bridge", "check",
+            "--output", "json", "--service", FIXTURES + service, "--ingress", ingress, "--phase", "1", "--");
+        command.addAll(client);
+        final Process process = new ProcessBuilder(command).redirectOutput(directory.resolve("out").toFile())
+            .redirectError(directory.resolve("err").toFile()).start();
+        try
+        {
+            final int code = process.waitFor();
+            final String printed = Files.readString(directory.resolve("out"));
+            assertEquals(1, code, printed + Files.readString(directory.resolve("err")));
+            assertEquals(1, printed.lines().count(), printed + Files.readString(directory.resolve("err")));
+            try (Stream<Path> left = Files.list(temporary))
+            {
+                assertEquals(List.of(), left.toList());
+            }
+            return new JSONObject(printed);
+        }
+        finally
+        {
+            process.destroyForcibly();
+        }
+    }
+
+    private static List<String> texts(final JSONObject report, final String level)
+    {
+        final JSONArray findings = report.getJSONArray("findings");
+        return IntStream.range(0, findings.length()).mapToObj(findings::getJSONObject)
+            .filter(finding -> level.equals(finding.getString("level")))
+            .map(finding -> finding.getString("kind") + ": " + finding.getString("text")).toList();
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRunAnUnchangedClientThroughAllPhasesAndFindItsAdminRequest() throws Exception
+    {
+        final JSONObject report = failedCheck("Tally", java(FIXTURES + "TallyClient", ingress, directory.toString()));
+        final List<String> problems = texts(report, "problem");
+        assertEquals(1, problems.size(), report::toString);
+        assertTrue(problems.getFirst().startsWith("unsupported: the client sends an admin request"), report::toString);
+        assertTrue(report.getBoolean("isRestoreShown"), report::toString);
+        assertTrue(report.getInt("sessions") >= 2, "the client connects again after the restart of all members");
+    }
+
+    @Tag("long")
+    @Test
+    void shouldFailAndQuoteTheClientWhenNoMessageReachesTheService() throws Exception
+    {
+        final JSONObject report = failedCheck("Tally", List.of("sh", "-c", "echo no such host; exit 3"));
+        assertEquals(List.of("no-messages: no message of a client has reached the service"), texts(report, "problem"));
+        assertEquals(List.of("client: the client has ended with the code 3. Its output ends with:\nno such host"),
+            texts(report, "note"));
+        assertFalse(report.getBoolean("isRestoreShown"));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldFailWhenTheServiceEndsTheProcessWithTheCodeForSuccess() throws Exception
+    {
+        final JSONObject report = failedCheck("Tallies$Quitting", List.of("true"));
+        assertTrue(texts(report, "problem").getFirst().startsWith("incomplete: the process ends"), report::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "--service X                                       | 2 | give either --log",
+        "--service X --ingress localhost:1                 | 2 | give either --log",
+        "--service X --log a b --ingress localhost:1 -- c  | 2 | give either --log",
+        "--service X --log a b --limit 0                   | 2 | are at least 1",
+        "--service X --log a b --time-unit seconds         | 2 | --time-unit is milliseconds",
+        "--service X --log a b --app-version 1.x           | 2 | --app-version is",
+        "--service X --log a b                             | 1 | UKEHI_CLASSPATH",
+        "--service java.lang.String --log a b              | 1 | neither a ClusteredService nor a Supplier",
+        "--service io.ukehi.internal.cli.bridge.Tally --log a b | 1 | name the member's aeron.cluster.dir"})
+    void shouldSayWhatToChangeWhenAnArgumentIsWrong(final String arguments, final int code, final String remedy)
+    {
+        final String printed = Tool.run(code, ("bridge check " + arguments).split(" "));
+        assertTrue(printed.contains(remedy), printed);
+    }
+}

@@ -1,0 +1,50 @@
+package io.ukehi.internal.cli.bridge;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Collects what a check finds, and keeps the first of each cause. Any thread. */
+final class Findings
+{
+    /** A service may throw at many lines. */
+    private static final int LIMIT_OF_VERDICT = 10;
+
+    /** @param line where in the service's source; null if unknown. */
+    record Item(Verdict verdict, String text, String line)
+    {
+    }
+
+    private record Key(Verdict verdict, Object cause)
+    {
+    }
+
+    private final Map<Key, Item> items = new LinkedHashMap<>();
+
+    /** Adds a finding, unless there is one with that verdict. */
+    void add(final Verdict verdict, final String text, final String line)
+    {
+        add(verdict, verdict, text, line);
+    }
+
+    /** Adds a finding, unless there is one with that verdict and an equal cause. */
+    synchronized void add(final Verdict verdict, final Object cause, final String text, final String line)
+    {
+        if (items.keySet().stream().filter(key -> verdict == key.verdict).count() < LIMIT_OF_VERDICT)
+        {
+            items.putIfAbsent(new Key(verdict, cause), new Item(verdict, text, line));
+        }
+    }
+
+    synchronized boolean has(final Verdict verdict)
+    {
+        return items.keySet().stream().anyMatch(key -> verdict == key.verdict);
+    }
+
+    /** The most serious first. */
+    synchronized List<Item> items()
+    {
+        return items.values().stream().sorted(Comparator.comparing(Item::verdict)).toList();
+    }
+}

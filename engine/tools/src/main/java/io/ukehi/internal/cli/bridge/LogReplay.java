@@ -1,0 +1,167 @@
+package io.ukehi.internal.cli.bridge;
+
+import io.aeron.Aeron;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.aeron.cluster.codecs.SessionCloseEventDecoder;
+import io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
+import io.aeron.cluster.codecs.SessionOpenEventDecoder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/**
+ * A recorded log of Aeron Cluster as the workload. Each phase sends an equal part of the clients' messages, without
+ * pauses. The log's timers and the service's messages to itself are left out, because the service makes them anew.
+ */
+final class LogReplay extends Workload
+{
+    /** Messages are dropped if the service closes their session, so a phase cannot wait for each one. */
+    private static final Duration QUIET = Duration.ofSeconds(5);
+
+    private final Path clusterDirectory;
+    private final Path archiveDirectory;
+    private final long limit;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final SessionMessageHeaderDecoder message = new SessionMessageHeaderDecoder();
+    private Observations observations;
+    private Patience patience;
+    private RecordedLog.Reader reader;
+    private ReplayedSessions sessions;
+    private long total;
+    private long sentCount;
+    private int phase;
+
+    LogReplay(final Path clusterDirectory, final Path archiveDirectory, final long limit)
+    {
+        this.clusterDirectory = clusterDirectory;
+        this.archiveDirectory = archiveDirectory;
+        this.limit = limit;
+    }
+
+    @Override
+    ConsensusModule.Context open(final Observations shared, final Patience waits, final Aeron aeron) throws IOException
+    {
+        observations = shared;
+        patience = waits;
+        final RecordedLog log = new RecordedLog(clusterDirectory, archiveDirectory, shared.directory);
+        final long from = 0 == log.start || log.hasSeveralServices ? log.start : findFirstState(log);
+        survey(log, from, shared.findings);
+        reader = log.read(from);
+        sessions = new ReplayedSessions(aeron, patience, shared.principals);
+        patience.addDuty(sessions::poll);
+        return sessions.gatewaySettings();
+    }
+
+    /** Returns the position from which to replay a log whose beginning is purged. */
+    private long findFirstState(final RecordedLog log) throws IOException
+    {
+        final FirstState first =
+            FirstState.importOldest(clusterDirectory, archiveDirectory, log, observations.directory);
+        observations.firstState = first;
+        observations.findings.add(Verdict.NOT_CHECKED, RecordedLog.class, "the log is purged before position " +
+            log.start + ", so all members begin with the snapshot at position " + first.position() +
+            ". What that snapshot has left out is missing on all of them alike", null);
+        return first.position();
+    }
+
+    /** Counts the messages, and reports what cannot be replayed. */
+    private void survey(final RecordedLog log, final long from, final Findings findings) throws IOException
+    {
+        if (log.hasSeveralServices)
+        {
+            findings.add(Verdict.UNSUPPORTED, "the recorded cluster has several services, and a bridge runs one", null);
+        }
+        try (RecordedLog.Reader all = log.read(from))
+        {
+            for (DirectBuffer entry = all.next(); null != entry; entry = all.next())
+            {
+                if (entry.capacity() < MessageHeaderDecoder.ENCODED_LENGTH)
+                {
+                    throw all.damaged("a message has no header");
+                }
+                if (MessageHeaderDecoder.SCHEMA_ID != header.wrap(entry, 0).schemaId())
+                {
+                    findings.add(Verdict.UNSUPPORTED, header, "the log has messages of a ConsensusModuleExtension",
+                        null);
+                }
+                else if (isOfClient(entry) && ++total > limit)
+                {
+                    total = limit;
+                    findings.add(Verdict.NOT_CHECKED, LogReplay.class,
+                        "the log goes on after the first " + limit + " messages, which is --limit", null);
+                    return;
+                }
+            }
+        }
+    }
+
+    /** The service's messages to itself have negative session ids. */
+    private boolean isOfClient(final DirectBuffer entry)
+    {
+        return SessionMessageHeaderDecoder.TEMPLATE_ID == header.templateId() &&
+            message.wrapAndApplyHeader(entry, 0, header).clusterSessionId() >= 0;
+    }
+
+    @Override
+    void work() throws IOException
+    {
+        final long target = Math.ceilDiv(total * ++phase, Phases.WORKING_COUNT);
+        final long expected = observations.messageCount() + target - sentCount;
+        while (sentCount < target)
+        {
+            final DirectBuffer entry = reader.next();
+            if (null == entry)
+            {
+                throw reader.damaged("it has become shorter");
+            }
+            if (MessageHeaderDecoder.SCHEMA_ID == header.wrap(entry, 0).schemaId())
+            {
+                replay(entry);
+            }
+            patience.serve();
+        }
+        patience.isMet(QUIET, () -> observations.messageCount() >= expected, observations::messageCount);
+    }
+
+    private void replay(final DirectBuffer entry)
+    {
+        if (isOfClient(entry))
+        {
+            sessions.send(message.clusterSessionId(), entry, AeronCluster.SESSION_HEADER_LENGTH,
+                entry.capacity() - AeronCluster.SESSION_HEADER_LENGTH);
+            sentCount++;
+        }
+        else if (SessionOpenEventDecoder.TEMPLATE_ID == header.templateId())
+        {
+            final SessionOpenEventDecoder open = new SessionOpenEventDecoder().wrapAndApplyHeader(entry, 0, header);
+            open.skipResponseChannel();
+            final byte[] principal = new byte[Math.clamp(open.encodedPrincipalLength(), 0, entry.capacity())];
+            open.getEncodedPrincipal(principal, 0, principal.length);
+            sessions.open(open.clusterSessionId(), principal);
+        }
+        else if (SessionCloseEventDecoder.TEMPLATE_ID == header.templateId())
+        {
+            sessions.close(new SessionCloseEventDecoder().wrapAndApplyHeader(entry, 0, header).clusterSessionId());
+        }
+    }
+
+    @Override
+    void onSessionsEnded()
+    {
+        sessions.disconnectAll();
+    }
+
+    @Override
+    void close()
+    {
+        CloseHelper.quietClose(reader);
+        if (null != sessions)
+        {
+            sessions.disconnectAll();
+        }
+    }
+}

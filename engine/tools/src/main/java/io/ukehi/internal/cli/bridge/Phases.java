@@ -1,0 +1,135 @@
+package io.ukehi.internal.cli.bridge;
+
+import io.aeron.cluster.ConsensusModule;
+import io.ukehi.bridge.ClusterGateway;
+import io.ukehi.client.ClientContext;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+
+/** The story of a check: what happens to the members, and when the clients work. */
+final class Phases
+{
+    static final int WORKING_COUNT = 6;
+    static final int COUNT = WORKING_COUNT + 1;
+
+    /** The number of phases that have begun, and that have ended. */
+    private int begunCount;
+    int endedCount;
+
+    private final Observations observations;
+    private final Patience patience;
+    private final Members members;
+    private final SnapshotCopies copies;
+    private final Workload workload;
+    private final Consumer<String> progress;
+    private ClusterGateway gateway;
+
+    Phases(
+        final Observations observations,
+        final Patience patience,
+        final Members members,
+        final SnapshotCopies copies,
+        final Workload workload,
+        final Consumer<String> progress)
+    {
+        this.observations = observations;
+        this.patience = patience;
+        this.members = members;
+        this.copies = copies;
+        this.workload = workload;
+        this.progress = progress;
+    }
+
+    void run(final ConsensusModule.Context ingress) throws IOException, InterruptedException
+    {
+        begin("work");
+        if (null != observations.firstState)
+        {
+            members.restore(observations.firstState.backup());
+        }
+        startAll(ingress);
+        work();
+        if (0 == observations.messageCount())
+        {
+            observations.findings.add(Verdict.NO_MESSAGES, "no message of a client has reached the service", null);
+            return;
+        }
+
+        begin("a snapshot on a follower");
+        members.lead(Members.CONTROL);
+        // At a message its session is open, which the restored service then has to know.
+        observations.atNextMessage.set(members::askForSnapshot);
+        work();
+        Optional.ofNullable(observations.atNextMessage.getAndSet(null)).ifPresent(Runnable::run);
+        members.awaitSnapshot();
+
+        begin("a restart of that follower");
+        members.stop(Members.RESTORED);
+        observations.isTakingSnapshot = false;
+        members.start(Members.RESTORED);
+        work();
+
+        begin("the restored member leads");
+        copies.chooseNextTerm();
+        members.lead(Members.RESTORED);
+        work();
+
+        begin("the leader stops");
+        members.stop(Members.RESTORED);
+        members.lead(Members.CONTROL);
+        work();
+
+        begin("a restart of all members");
+        members.stop(Members.REFERENCE);
+        members.stop(Members.CONTROL);
+        closeGateway();
+        observations.onAllStopped();
+        workload.onSessionsEnded();
+        copies.chooseNextTerm();
+        startAll(ingress);
+        work();
+
+        begin("snapshots of all members at one position");
+        copies.chooseNextTerm();
+        members.lead(Members.RESTORED == members.leader() ? Members.CONTROL : Members.RESTORED);
+        // A service may also fail in onTerminate.
+        Members.ALL.forEach(members::stop);
+        endedCount++;
+    }
+
+    private void begin(final String name)
+    {
+        progress.accept("phase " + ++begunCount + " of " + COUNT + ": " + name);
+    }
+
+    private void work() throws IOException, InterruptedException
+    {
+        final long before = observations.messageCount();
+        workload.work();
+        members.catchUp();
+        if (before > 0 && before == observations.messageCount())
+        {
+            observations.findings.add(Verdict.NOT_CHECKED, Phases.class,
+                "no message has reached the service in phase " + begunCount, null);
+        }
+        endedCount++;
+    }
+
+    private void startAll(final ConsensusModule.Context ingress)
+    {
+        Members.ALL.forEach(members::start);
+        // The reference follows, so that it shows what a follower does.
+        members.lead(Members.CONTROL);
+        gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
+            Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
+            new ClientContext().endpoints(members.endpoints()));
+        patience.await("the gateway to reach the members", gateway::isAttached);
+    }
+
+    void closeGateway()
+    {
+        CloseHelper.quietClose(gateway);
+    }
+}

@@ -1,0 +1,42 @@
+package io.ukehi.internal.cli.bridge;
+
+import io.aeron.Aeron;
+import io.aeron.cluster.ConsensusModule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Where the clients' messages of a check come from. They all pass through a gateway. */
+public abstract class Workload
+{
+    /**
+     * The user's own client.
+     *
+     * @param ingress the settings of the gateway.
+     * @param phase   how long a phase lasts after its first message, if the program does not end before.
+     */
+    public static Workload ofClient(
+        final ConsensusModule.Context ingress, final List<String> command, final Duration phase)
+    {
+        return new ClientProgram(ingress, command, phase);
+    }
+
+    /** The first messages of a recorded log, up to a limit. */
+    public static Workload ofLog(final Path clusterDirectory, final Path archiveDirectory, final long limit)
+    {
+        return new LogReplay(clusterDirectory, archiveDirectory, limit);
+    }
+
+    /** Prepares the work, and returns the settings of the gateway. */
+    abstract ConsensusModule.Context open(Observations observations, Patience patience, Aeron aeron) throws IOException;
+
+    /** Does the work of one phase. There are {@link Phases#WORKING_COUNT} calls. */
+    abstract void work() throws IOException, InterruptedException;
+
+    /** All members have stopped, so the sessions are gone. */
+    abstract void onSessionsEnded();
+
+    /** Releases everything, also if {@link #open} has failed or was not called. */
+    abstract void close() throws InterruptedException;
+}
