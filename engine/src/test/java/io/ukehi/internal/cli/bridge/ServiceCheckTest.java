@@ -41,11 +41,11 @@ class ServiceCheckTest
     static void checkAll()
     {
         RecordedCluster.record(directory, false);
-        pool = Executors.newFixedThreadPool(3);
+        pool = Executors.newFixedThreadPool(4);
         for (final Class<?> type : List.of(
-            Tallies.Hanging.class, Tallies.Good.class, Tallies.Broadcasting.class, Tallies.Forgetful.class,
+            Tallies.Hanging.class, Tallies.Good.class, Tallies.Unordered.class, Tallies.Forgetful.class,
             Tallies.ForgetfulLeader.class, Tallies.Clocked.class, Tallies.Resetting.class, Tallies.Demanding.class,
-            Tallies.Single.class, Tallies.Unreadable.class))
+            Tallies.Single.class, Tallies.Unreadable.class, Tallies.HalfLoaded.class))
         {
             REPORTS.put(type, pool.submit(() -> check(type, directory, Tallies.Hanging.class == type ? 8 : 60)));
         }
@@ -94,6 +94,7 @@ class ServiceCheckTest
         assertEquals(2, report.coverage.restores());
         assertEquals(3, report.coverage.snapshotPositions());
         assertTrue(report.coverage.timers() > RecordedCluster.MESSAGE_COUNT / 2, report::toString);
+        assertTrue(report.coverage.ownMessages() > RecordedCluster.MESSAGE_COUNT / 2, report::toString);
         assertTrue(report.coverage.restoredAnswers() > RecordedCluster.MESSAGE_COUNT, report::toString);
     }
 
@@ -114,8 +115,18 @@ class ServiceCheckTest
     @Test
     void shouldNameTheSessionsWhenARestoredServiceForgetsOnlyThem() throws Exception
     {
-        assertFound(report(Tallies.Broadcasting.class, Verdict.FORGETS_SESSIONS), Verdict.FORGETS_SESSIONS,
-            "member 2 \\(restored\\) does not.*Tally.java:\\d+");
+        final CheckReport report = report(Tallies.Unordered.class, Verdict.FORGETS_SESSIONS);
+        assertFound(report, Verdict.FORGETS_SESSIONS, "member 2 \\(restored\\) does not.*Tally.java:\\d+");
+        assertFound(report, Verdict.SNAPSHOT_ORDER, "another order");
+    }
+
+    @Test
+    void shouldBlameTheSnapshotWhenOnlyARestoredServiceThrows() throws Exception
+    {
+        final CheckReport report = report(
+            Tallies.HalfLoaded.class, Verdict.EXCEPTION, Verdict.DIFFERS_AFTER_RESTORE, Verdict.SNAPSHOTS_DIFFER);
+        assertFound(report, Verdict.DIFFERS_AFTER_RESTORE, "\\(restored\\) throws java.lang.IllegalStateException");
+        assertFound(report, Verdict.SNAPSHOTS_DIFFER, "Members without a restore agree");
     }
 
     @Test
@@ -129,8 +140,8 @@ class ServiceCheckTest
     void shouldFindWhatTheSnapshotLeavesOutWhenOnlyTheLeaderAnswers() throws Exception
     {
         final CheckReport report = report(Tallies.ForgetfulLeader.class, Verdict.DIFFERS_AFTER_RESTORE);
-        assertFound(report, Verdict.DIFFERS_AFTER_RESTORE, "\\(restored\\), as leader, sends \"sum");
-        assertFound(report, Verdict.ONLY_AS_LEADER, "only the leader sends \"sum 1\"");
+        assertFound(report, Verdict.DIFFERS_AFTER_RESTORE, "\\(restored\\), as leader, sends \"-+ sum \\d+\"");
+        assertFound(report, Verdict.ONLY_AS_LEADER, "only the leader sends \"-+\" \\(from byte 0 of 106");
         assertFound(report, Verdict.LEADER_DECIDES, "only the leader sets timer 1");
         assertFound(report, Verdict.IGNORES_SESSIONS, "clientSessions");
         assertFound(report, Verdict.NOT_CHECKED, "none has fired");

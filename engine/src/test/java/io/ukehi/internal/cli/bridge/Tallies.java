@@ -47,6 +47,23 @@ final class Tallies
         }
     }
 
+    /** Writes the same messages on all members, but in an order of its own on one of them. */
+    static final class Unordered extends Broadcasting
+    {
+        @Override
+        void load(final String saved)
+        {
+            count = Math.max(count, Long.parseLong(saved));
+        }
+
+        @Override
+        public void onTakeSnapshot(final ExclusivePublication publication)
+        {
+            write(publication, Long.toString(0 == cluster.memberId() ? count : 0));
+            write(publication, Long.toString(0 == cluster.memberId() ? 0 : count));
+        }
+    }
+
     /** Is correct, and uses all ways to send, timers, messages to itself and principals. */
     static class Good extends Broadcasting
     {
@@ -113,9 +130,38 @@ final class Tallies
             sum += count;
             if (isLeader())
             {
-                send(session, "sum " + sum);
+                send(session, "-".repeat(100) + " sum " + sum);
                 cluster.scheduleTimer(1, System.currentTimeMillis() + 3_600_000);
             }
+        }
+    }
+
+    /** Answers correctly after a restore, but then throws, because it has not loaded all of its snapshot. */
+    static final class HalfLoaded extends Tally
+    {
+        private long first = -1;
+
+        @Override
+        void answer(final ClientSession session)
+        {
+            super.answer(session);
+            first = 1 == count ? cluster.time() : first;
+            if (first < 0)
+            {
+                throw new IllegalStateException("there is no first message");
+            }
+        }
+
+        @Override
+        void load(final String saved)
+        {
+            super.load(saved.split(" ")[0]);
+        }
+
+        @Override
+        public void onTakeSnapshot(final ExclusivePublication publication)
+        {
+            write(publication, count + " " + first);
         }
     }
 

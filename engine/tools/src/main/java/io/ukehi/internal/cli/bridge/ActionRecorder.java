@@ -45,6 +45,11 @@ final class ActionRecorder
         return done;
     }
 
+    void onException(final Throwable thrown)
+    {
+        actions.add(Action.ofException(thrown));
+    }
+
     /** Makes a call, and notes it if it succeeds. */
     boolean ask(final Action.Kind kind, final long target, final long value, final BooleanSupplier call)
     {

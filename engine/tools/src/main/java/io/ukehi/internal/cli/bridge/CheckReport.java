@@ -19,6 +19,7 @@ public final class CheckReport
         long messages,
         long sessions,
         long timers,
+        long ownMessages,
         long terms,
         int starts,
         int restores,
@@ -63,7 +64,8 @@ public final class CheckReport
                 "level", item.verdict().isProblem ? "problem" : "note", "kind", item.verdict().label(),
                 "text", item.text(), "line", item.line(), "remedy", item.verdict().remedy)).toList(),
             "phases", coverage.phases, "messages", coverage.messages, "sessions", coverage.sessions,
-            "timers", coverage.timers, "terms", coverage.terms, "starts", coverage.starts,
+            "timers", coverage.timers, "ownMessages", coverage.ownMessages,
+            "terms", coverage.terms, "starts", coverage.starts,
             "restores", coverage.restores, "comparedEvents", coverage.events,
             "equalAnswersAfterRestore", coverage.restoredAnswers, "snapshotPositions", coverage.snapshotPositions);
     }
@@ -79,14 +81,14 @@ public final class CheckReport
                 .append("\n  ").append(item.verdict().remedy).append(".\n\n");
         }
         return text + String.format(Locale.ROOT, """
-            What was run: phases %d of %d, messages of clients %d, sessions %d, fired timers %d, terms %d, starts of \
-            the service %d, of these from the snapshot %d.
+            What was run: phases %d of %d, messages of clients %d, sessions %d, fired timers %d, messages of the \
+            service to itself %d, terms %d, starts of the service %d, of these from the snapshot %d.
             What was compared: events %d, positions of snapshots %d.
             %s
             The check shows nothing about code that these messages do not reach.
             %s: problems %d, notes %d""",
-            coverage.phases, Phases.COUNT, coverage.messages, coverage.sessions, coverage.timers, coverage.terms,
-            coverage.starts, coverage.restores, coverage.events, coverage.snapshotPositions,
+            coverage.phases, Phases.COUNT, coverage.messages, coverage.sessions, coverage.timers, coverage.ownMessages,
+            coverage.terms, coverage.starts, coverage.restores, coverage.events, coverage.snapshotPositions,
             isRestoreShown() ? "The snapshot has restored the service: its later snapshots and " +
             coverage.restoredAnswers + " of its answers were equal to those of a member that has not loaded it." :
             "This run does not show that the snapshot restores the service" + (isPassed() ?

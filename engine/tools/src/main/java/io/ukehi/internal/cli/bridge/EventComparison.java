@@ -29,10 +29,11 @@ final class EventComparison
                 start.isActingLeader(event.position()) ? Past.ACTING_LEADER : Past.NOTHING;
         }
 
-        private String deed(final List<Action> actions, final int index)
+        private String deed(final List<Action> actions, final List<Action> others, final int index)
         {
+            final Action other = index < others.size() ? others.get(index) : null;
             return start + (event.isLeader() ? ", as leader, " : " ") +
-                (index < actions.size() ? actions.get(index).text() : 0 == index ? "does not" : "does no more");
+                (index < actions.size() ? actions.get(index).text(other) : 0 == index ? "does not" : "does no more");
         }
     }
 
@@ -41,8 +42,8 @@ final class EventComparison
     {
         String text()
         {
-            return "at " + reference.event.text() + ":\n" + reference.deed(expected, first) + "\n" +
-                other.deed(actual, first);
+            return "at " + reference.event.text() + ":\n" + reference.deed(expected, actual, first) + "\n" +
+                other.deed(actual, expected, first);
         }
 
         String line()
@@ -139,14 +140,22 @@ final class EventComparison
         final boolean isLeader = found.other.event.isLeader();
         final Past past = found.other.past();
         final List<Action> ofLeader = isLeader ? found.actual : found.expected;
-        if (isLeader != found.reference.event.isLeader() &&
-            contains(ofLeader, isLeader ? found.expected : found.actual))
+        final boolean isOtherRole = isLeader != found.reference.event.isLeader();
+        if (Action.Kind.EXCEPTION == kind && (isOtherRole || past.compareTo(Past.SNAPSHOT) < 0))
+        {
+            // The exception is a finding already. It says more only if the snapshot is its cause.
+            if (!isOtherRole)
+            {
+                varying.add(kind);
+            }
+        }
+        else if (isOtherRole && contains(ofLeader, isLeader ? found.expected : found.actual))
         {
             final Action extra = ofLeader.get(found.first);
             findings.add(isMessage ? Verdict.ONLY_AS_LEADER : Verdict.LEADER_DECIDES, kind,
-                "at " + found.other.event.text() + ", only the leader " + extra.text(), extra.line());
+                "at " + found.other.event.text() + ", only the leader " + extra.text(null), extra.line());
         }
-        else if (Past.ACTING_LEADER == past || isLeader && !isMessage)
+        else if (Past.ACTING_LEADER == past || isLeader && !isMessage && Action.Kind.EXCEPTION != kind)
         {
             varyingAsLeader.add(kind);
             findings.add(isMessage ? Verdict.LEADERS_DIFFER : Verdict.LEADER_DECIDES, kind, found.text(), found.line());

@@ -52,6 +52,11 @@ final class ObservedService implements ClusteredService
         {
             call(name, call);
         }
+        catch (final Throwable thrown)
+        {
+            recorder.onException(thrown);
+            throw thrown;
+        }
         finally
         {
             start.trace.add(new Event(position, kind, subject, isLeader, recorder.end()));

@@ -160,8 +160,9 @@ public final class ServiceCheck
             noteGaps(restored, traces);
         }
         return new CheckReport(findings.items(), new CheckReport.Coverage(phaseCount, observations.messageCount(),
-            traces.count(Event.Kind.OPEN), traces.count(Event.Kind.TIMER), traces.count(Event.Kind.TERM),
-            starts.size(), restored.size(), traces.events.comparedCount, traces.events.restoredAnswerCount, positions));
+            traces.count(Event.Kind.OPEN), traces.count(Event.Kind.TIMER), traces.count(Event.Kind.OWN_MESSAGE),
+            traces.count(Event.Kind.TERM), starts.size(), restored.size(), traces.events.comparedCount,
+            traces.events.restoredAnswerCount, positions));
     }
 
     private void noteGaps(final List<Start> restored, final TraceComparison traces)

@@ -68,7 +68,7 @@ final class Trace implements AutoCloseable
             out.writeLong(action.target());
             out.writeLong(action.value());
             out.writeInt(action.length());
-            out.writeByte(action.head().length);
+            out.writeChar(action.head().length);
             out.write(action.head());
             if (null == lineNumbers.putIfAbsent(action.line(), lines.size()))
             {
@@ -118,7 +118,7 @@ final class Trace implements AutoCloseable
             for (int i = in.readInt(); i > 0; i--)
             {
                 event.actions().add(new Action(Action.Kind.values()[in.readByte()], in.readLong(), in.readLong(),
-                    in.readInt(), in.readNBytes(in.readByte()), lines.get(in.readInt())));
+                    in.readInt(), in.readNBytes(in.readChar()), lines.get(in.readInt())));
             }
             return event;
         }
