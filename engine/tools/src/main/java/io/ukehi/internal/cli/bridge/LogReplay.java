@@ -14,7 +14,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * A recorded log of Aeron Cluster as the workload. Each phase sends an equal part of the clients' messages, without
+ * A recorded log of Aeron Cluster as the workload. Each round sends an equal part of the clients' messages, without
  * pauses. The log's timers and the service's messages to itself are left out, because the service makes them anew.
  */
 final class LogReplay extends Workload
@@ -33,7 +33,7 @@ final class LogReplay extends Workload
     private ReplayedSessions sessions;
     private long total;
     private long sentCount;
-    private int phase;
+    private int round;
 
     LogReplay(final Path clusterDirectory, final Path archiveDirectory, final long limit)
     {
@@ -109,7 +109,7 @@ final class LogReplay extends Workload
     @Override
     void work() throws IOException
     {
-        final long target = Math.ceilDiv(total * ++phase, Phases.WORKING_COUNT);
+        final long target = Math.ceilDiv(total * ++round, Phases.WORKING_COUNT);
         final long expected = observations.messageCount() + target - sentCount;
         while (sentCount < target)
         {

@@ -11,8 +11,9 @@ import org.agrona.CloseHelper;
 /** The story of a check: what happens to the members, and when the clients work. */
 final class Phases
 {
-    static final int WORKING_COUNT = 6;
-    static final int COUNT = WORKING_COUNT + 1;
+    static final int COUNT = 7;
+    /** How often the clients work: twice in the phase of the snapshot, and not in the last one. */
+    static final int WORKING_COUNT = 7;
 
     /** The number of phases that have begun, and that have ended. */
     private int begunCount;
@@ -54,6 +55,7 @@ final class Phases
         if (0 == observations.messageCount())
         {
             observations.findings.add(Verdict.NO_MESSAGES, "no message of a client has reached the service", null);
+            endedCount++;
             return;
         }
 
@@ -64,6 +66,8 @@ final class Phases
         work();
         Optional.ofNullable(observations.atNextMessage.getAndSet(null)).ifPresent(Runnable::run);
         members.awaitSnapshot();
+        // Only messages between the snapshot and the restart show that writing it has changed the state.
+        work();
 
         begin("a restart of that follower");
         members.stop(Members.RESTORED);
@@ -101,6 +105,7 @@ final class Phases
 
     private void begin(final String name)
     {
+        endedCount = begunCount;
         progress.accept("phase " + ++begunCount + " of " + COUNT + ": " + name);
     }
 
@@ -114,7 +119,6 @@ final class Phases
             observations.findings.add(Verdict.NOT_CHECKED, Phases.class,
                 "no message has reached the service in phase " + begunCount, null);
         }
-        endedCount++;
     }
 
     private void startAll(final ConsensusModule.Context ingress)

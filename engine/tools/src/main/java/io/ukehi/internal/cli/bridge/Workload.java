@@ -31,7 +31,7 @@ public abstract class Workload
     /** Prepares the work, and returns the settings of the gateway. */
     abstract ConsensusModule.Context open(Observations observations, Patience patience, Aeron aeron) throws IOException;
 
-    /** Does the work of one phase. There are {@link Phases#WORKING_COUNT} calls. */
+    /** Does one round of work. There are {@link Phases#WORKING_COUNT} calls. */
     abstract void work() throws IOException, InterruptedException;
 
     /** All members have stopped, so the sessions are gone. */
