@@ -30,7 +30,7 @@ class BridgeStateTest
 
     private List<String> pendingAfter(final long stamp, final boolean isLast, final String delivered)
     {
-        state.ownMessages.onDelivered(stamp, isLast, ascii(delivered), 0, delivered.length());
+        state.ownMessages.onDelivered(stamp, isLast, delivered.length());
         final List<String> pending = new ArrayList<>();
         state.ownMessages.forEach((buffer, offset, length, next) -> pending.add(
             buffer.getStringWithoutLengthAscii(offset + OwnMessages.STAMP_LENGTH, length - OwnMessages.STAMP_LENGTH)));
@@ -59,14 +59,12 @@ class BridgeStateTest
     }
 
     @Test
-    void shouldLetTheLeaderDecideFromTheStartOfAnImportIfThatIsWanted()
+    void shouldTellAnImportFromASnapshotThatAnOlderMemberMayHaveToo()
     {
-        final BridgeState wanting = new BridgeState();
-        wanting.isDecidedAfterImport = true;
-        assertFalse(loadedInto(wanting).isDecided, "a snapshot of release 0.3.0");
+        assertFalse(loadedInto(new BridgeState()).isImport);
         state.isImport = true;
-        assertTrue(loadedInto(wanting).isDecided);
-        assertFalse(loadedInto(new BridgeState()).isDecided);
+        final BridgeState loaded = loadedInto(new BridgeState());
+        assertTrue(loaded.isImport && !loaded.isDecided);
     }
 
     @Test
@@ -79,7 +77,7 @@ class BridgeStateTest
         send("first", "second");
         assertEquals(List.of("first", "second"), pendingAfter(64, true, "of all"));
         assertEquals(List.of("first", "second"), pendingAfter(128, false, "of the leader"));
-        assertEquals(List.of("second"), pendingAfter(128, false, "first"));
+        assertEquals(List.of("second"), pendingAfter(128, false, "fir5t"));
         assertEquals(List.of(), pendingAfter(128, true, "with a local time"));
     }
 }

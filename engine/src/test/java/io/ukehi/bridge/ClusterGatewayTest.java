@@ -437,12 +437,15 @@ class ClusterGatewayTest
         cluster.gateway(cluster.gatewayContext(0));
         final Client client = cluster.connect(cluster.toGateway());
         final int leader = cluster.awaitLeader();
-        IntStream.range(0, 1000).forEach(i -> client.send("flood 4"));
+        final List<String> expected = IntStream.range(0, 2000).mapToObj(i -> "echo " + i).toList();
+        expected.forEach(message -> Stream.of("flood 2", message).forEach(client::send));
         // The followers wait for nobody, so they are far ahead of the leader.
-        cluster.await(() -> cluster.services[leader % 3 + 1].messageCount > client.received.size() / 4 + 200);
+        cluster.await(() -> cluster.services[leader % 3 + 1].messageCount > client.received.size() * 2 / 3 + 800);
         cluster.nodes[leader].close();
         cluster.await(() -> client.received.contains("new leader 0") || client.cluster.isClosed());
         assertEquals("new leader 0", client.received.getLast());
+        final List<String> echoes = client.received.stream().filter(message -> message.startsWith("echo")).toList();
+        assertEquals(expected.subList(0, echoes.size()), echoes, "no message follows a gap before the news");
         echo(client, "echo");
     }
 

@@ -39,8 +39,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  11 piece     the beginning of a long message of the service to itself
  * </pre>
  * Groups, channels and principals have their length (4) before them. The version is 2 once the cluster has applied
- * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it. An import writes
- * version 3, which has the records of version 1: no member of 0.3.0 reads it, so the leader may decide from the start.
+ * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it. Version 3 is the
+ * state of an import before its first command, timer or decision. It has the records of version 1, and 8.
  */
 final class BridgeState
 {
@@ -74,9 +74,8 @@ final class BridgeState
     final TreeMap<Long, Gateway> gateways = new TreeMap<>();
     /** Whether the leader decides. The members may then differ in their timers, own messages and closing sessions. */
     boolean isDecided;
+    /** Whether nothing but new terms has followed an import. A closing then waits, as the leader may yet decide. */
     boolean isImport;
-    /** Whether the leader decides from the start if the next snapshot is an import. */
-    boolean isDecidedAfterImport;
     /** Of the present term's first entry; 0 if the leader did not decide then. */
     long termIndex;
     /** Those that tell their clients of each new leader, by their sessions in Ukehi. */
@@ -255,6 +254,7 @@ final class BridgeState
             return records.add((isDecided ?
                 record(STAMPED, message).putLong(buffer.getLong(offset)) : record(MESSAGE, message)).put(message));
         });
+        closing.forEach(session -> records.add(record(CLOSING).putLong(session.id())));
         if (isDecided)
         {
             addDecided(records);
@@ -265,7 +265,6 @@ final class BridgeState
 
     private void addDecided(final List<ByteBuffer> records)
     {
-        closing.forEach(session -> records.add(record(CLOSING).putLong(session.id())));
         records.add(record(TERM, Long.BYTES * tellingGateways.size()).putLong(termIndex));
         gateways.keySet().stream().filter(tellingGateways::contains).forEach(records.getLast()::putLong);
         final long[] ids = timerPositions.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
@@ -353,7 +352,8 @@ final class BridgeState
         {
             throw foreign();
         }
-        isDecided = DECIDED_VERSION == version || IMPORT_VERSION == version && isDecidedAfterImport;
+        isDecided = DECIDED_VERSION == version;
+        isImport = IMPORT_VERSION == version;
         position = in.getLong();
         term = in.getLong();
         timeNs = in.getLong();

@@ -219,6 +219,7 @@ final class ClusterLink implements PushListener
     {
         listIndex = GatewayProtocol.LIST_END == number ? index : listIndex;
         receivedEchoes = Math.max(receivedEchoes, number);
+        isTellingDue |= isTellingLeaders && GatewayProtocol.TELL_AGAIN == number;
         if (GatewayProtocol.ATTACHED == number && 0 != greetingId)
         {
             onListEnd(true);

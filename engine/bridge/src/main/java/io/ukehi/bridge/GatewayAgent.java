@@ -179,11 +179,11 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private GatewaySession find(final long id, final long term)
     {
         final GatewaySession session = byId.get(id);
-        if (null == session || State.OPEN != session.state || !session.accept(term))
+        if (null == session || State.OPEN != session.state || term != session.term)
         {
             return null;
         }
-        session.imageId = term == session.term ? imageId : session.imageId;
+        session.imageId = imageId;
         return session;
     }
 
@@ -426,7 +426,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             {
                 close(session, null, "the gateway has lost the cluster for a while: connect again");
             }
-            else if (!session.isConfirmed && isInCluster(session) && isAfterGreeting)
+            else if (!session.isConfirmed && isInCluster(session) && isAfterGreeting && !session.hasGap)
             {
                 session.endSilently();
             }
@@ -524,6 +524,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         if (isAtNewLeader && isTellingLeaders)
         {
             // The link takes its sessions over again, and so the clients hear of the new leader.
+            sessions.stream().filter(GatewayAgent::isInCluster).forEach(session -> session.hasGap = true);
             return;
         }
         sessions.stream().filter(GatewayAgent::isInCluster).forEach(session -> session.problem =

@@ -55,7 +55,7 @@ final class GatewaySession implements SessionProxy
     State state = State.CONNECTING;
     /** Negative until the cluster has opened the session. */
     long id;
-    /** Rises when a gateway takes the session over, or tells the client of a new leader. */
+    /** Rises when a gateway takes the session over, or tells of a new leader. Messages with another are dropped. */
     long term;
     long correlationId;
     byte[] principal;
@@ -69,6 +69,8 @@ final class GatewaySession implements SessionProxy
     /** For the client; null if the reason says all. */
     String closeDetail;
     boolean isCloseAsked;
+    /** Whether messages to the client are lost, and it has not heard of the new leader yet. */
+    boolean hasGap;
     /** Why the session cannot go on; null if it can. */
     String problem;
     private final GatewayParts parts;
@@ -76,8 +78,6 @@ final class GatewaySession implements SessionProxy
     private final ExpandableRingBuffer.MessageConsumer sender =
         (buffer, offset, length, next) -> publish(buffer, offset, length);
     private final ExpandableArrayBuffer event = new ExpandableArrayBuffer();
-    /** Messages with a lower term are dropped. */
-    private long oldestTerm;
     /** The bytes of the backlog that the client has read since {@link #paceNs}. */
     private int paceLength;
     private long paceNs;
@@ -112,19 +112,7 @@ final class GatewaySession implements SessionProxy
     {
         state = State.OPEN;
         term = newTerm;
-        oldestTerm = newTerm;
         activeNs = nowNs;
-    }
-
-    /**
-     * Whether a message with this term counts. What the client has sent before it heard of a new leader counts until
-     * something later arrives. It shows that the client lives, and the members decide whether the service gets it.
-     */
-    boolean accept(final long ofMessage)
-    {
-        final boolean isAccepted = ofMessage >= oldestTerm && ofMessage <= term;
-        oldestTerm = isAccepted ? ofMessage : oldestTerm;
-        return isAccepted;
     }
 
     /** Whether the client is far behind, but reads fast enough that the gateway waits for it. */
@@ -182,7 +170,7 @@ final class GatewaySession implements SessionProxy
     /** Sends a message of the service. None follows one that was lost. */
     void onMessage(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (null == problem)
+        if (null == problem && !hasGap)
         {
             send(buffer, offset, length);
         }
@@ -219,6 +207,7 @@ final class GatewaySession implements SessionProxy
 
     void sendNewLeader()
     {
+        hasGap = false;
         send(event, 0, new NewLeaderEventEncoder().wrapAndApplyHeader(event, 0, new MessageHeaderEncoder())
             .leadershipTermId(term).clusterSessionId(id).leaderMemberId(parts.settings.clusterMemberId())
             .ingressEndpoints(parts.endpoints).limit());

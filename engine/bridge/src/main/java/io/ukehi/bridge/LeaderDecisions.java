@@ -90,12 +90,10 @@ final class LeaderDecisions implements Decider
         if (null == engine || engine.hasFollowed())
         {
             outlived.clear();
-            sessions.untold.clear();
         }
         else if (host.isLeading() && !hasLed && isWanted && !isKeepingSessions)
         {
             outlived.addAll(state.sessions.reversed());
-            sessions.untold.addAll(state.sessions);
         }
         hasLed |= host.isLeading();
     }
@@ -225,7 +223,12 @@ final class LeaderDecisions implements Decider
             host.onError(new ClusterException("decideOnEveryMember() has no effect, because a leader without it has " +
                 "begun to decide for this cluster: remove the call"));
         }
+        if (!state.isDecided)
+        {
+            sessions.onFirstDecision();
+        }
         state.isDecided = true;
+        state.isImport = false;
         final long decidedAt = buffer.getLong(offset, LITTLE_ENDIAN);
         forgetTimers(buffer, offset + Long.BYTES, offset + length, decidedAt);
         int count = 0;
@@ -235,7 +238,11 @@ final class LeaderDecisions implements Decider
             final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
             final int value = buffer.getInt(at + VALUE_OFFSET, LITTLE_ENDIAN);
             final int kind = buffer.getInt(at, LITTLE_ENDIAN);
-            if (CLOSING == kind)
+            if (CLOSING == kind && CloseReason.TIMEOUT.value() == value)
+            {
+                sessions.endOutlived(state.session(id));
+            }
+            else if (CLOSING == kind)
             {
                 sessions.end(state.session(id), CloseReason.get(value));
             }
@@ -268,7 +275,7 @@ final class LeaderDecisions implements Decider
     {
         if (PIECE != kind && 0 == state.pieceLength)
         {
-            state.ownMessages.onDelivered(stamp, MESSAGE == kind, buffer, offset, length);
+            state.ownMessages.onDelivered(stamp, MESSAGE == kind, length);
             host.onMessage(null, buffer, offset, length);
             return true;
         }

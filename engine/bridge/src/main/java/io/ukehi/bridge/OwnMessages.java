@@ -3,7 +3,6 @@ package io.ukehi.bridge;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.ExpandableRingBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The messages that the service has sent to itself and not yet got, oldest first. Each has a stamp, which is the
@@ -16,18 +15,17 @@ final class OwnMessages
     static final int STAMP_LENGTH = Long.BYTES;
 
     private static final int MAX_LENGTH = 256 * 1024 * 1024;
+    private static final int ANY_LENGTH = -1;
 
     /** The message that was added or taken last, after its stamp. */
     final ExpandableArrayBuffer last = new ExpandableArrayBuffer();
     int lastLength;
     private final ExpandableRingBuffer ring = new ExpandableRingBuffer(0, ExpandableRingBuffer.MAX_CAPACITY, false);
     private final ExpandableRingBuffer.MessageConsumer taker = this::take;
-    private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[0]);
-    private final UnsafeBuffer found = new UnsafeBuffer(new byte[0]);
     private int count;
     private int totalLength;
     private long maxStamp;
-    private boolean isComparing;
+    private int wantedLength;
 
     int count()
     {
@@ -56,37 +54,34 @@ final class OwnMessages
     /** Moves the oldest message to {@link #last}. */
     void takeOldest()
     {
-        take(Long.MAX_VALUE, false, 1);
+        take(Long.MAX_VALUE, ANY_LENGTH, 1);
     }
 
     /**
      * Forgets this member's copies of a message that the leader has delivered, and of those before it.
      *
-     * @param isLast whether the leader has no further message with this stamp. Until then only equal bytes show which
-     *               one is the copy.
+     * @param isLast whether the leader has no further message with this stamp. Until then a message of the same length
+     *               counts as the copy, because its bytes may have a local time.
      */
-    void onDelivered(
-        final long stamp, final boolean isLast, final DirectBuffer buffer, final int offset, final int length)
+    void onDelivered(final long stamp, final boolean isLast, final int length)
     {
-        take(isLast ? stamp : stamp - 1, false, Integer.MAX_VALUE);
+        take(isLast ? stamp : stamp - 1, ANY_LENGTH, Integer.MAX_VALUE);
         if (!isLast)
         {
-            wanted.wrap(buffer, offset, length);
-            take(stamp, true, 1);
+            take(stamp, length, 1);
         }
     }
 
-    private void take(final long toStamp, final boolean mustEqual, final int limit)
+    private void take(final long toStamp, final int length, final int limit)
     {
         maxStamp = toStamp;
-        isComparing = mustEqual;
+        wantedLength = length;
         ring.consume(taker, limit);
     }
 
     private boolean take(final DirectBuffer buffer, final int offset, final int length, final int next)
     {
-        found.wrap(buffer, offset + STAMP_LENGTH, length - STAMP_LENGTH);
-        if (buffer.getLong(offset) > maxStamp || isComparing && 0 != found.compareTo(wanted))
+        if (buffer.getLong(offset) > maxStamp || ANY_LENGTH != wantedLength && length - STAMP_LENGTH != wantedLength)
         {
             return false;
         }

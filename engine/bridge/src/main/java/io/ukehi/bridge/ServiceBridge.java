@@ -208,8 +208,15 @@ public final class ServiceBridge implements StateMachine
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
         host.onEntry(header.clusterTimeNs());
-        decisions.onUse();
+        onUse();
         sessions.onCommand(header, buffer, offset, length, reply);
+        sessions.afterEvents();
+    }
+
+    private void onUse()
+    {
+        decisions.onUse();
+        state.isImport = false;
         sessions.afterEvents();
     }
 
@@ -217,7 +224,7 @@ public final class ServiceBridge implements StateMachine
     public void onTimer(final CommandHeader header, final long timerId)
     {
         host.onEntry(header.clusterTimeNs());
-        decisions.onUse();
+        onUse();
         if (ServiceHost.OWN_TIMER == timerId)
         {
             host.deliverOwnMessages();
@@ -274,7 +281,6 @@ public final class ServiceBridge implements StateMachine
         dropService();
         state.clear();
         decisions.onUse();
-        state.isDecidedAfterImport = null != engine && decisions.isWanted;
         feeder = new SnapshotFeeder(host, state);
         return feeder;
     }

@@ -29,11 +29,14 @@ final class SessionRouter
     /** By default an {@code AeronCluster} waits so long for a new leader. */
     private static final long ORPHAN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
+    /** By then such a client has given up by itself. */
+    private static final long UNTOLD_NS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int HEADER = AeronCluster.SESSION_HEADER_LENGTH;
     private static final byte[] NO_BYTES = new byte[0];
 
-    /** Sessions that this leader ends because all members have started. Only its own messages depend on them. */
-    final List<BridgeSession> untold = new ArrayList<>();
+    /** Sessions that have ended because all members have started. Only this member's messages depend on them. */
+    private final List<BridgeSession> untold = new ArrayList<>();
     private final ServiceHost host;
     private final BridgeState state;
     private final GatewayProtocol out = new GatewayProtocol();
@@ -115,13 +118,13 @@ final class SessionRouter
         state.addGateway(owner, gateway);
         adopt(owner, gateway);
         push(owner, out.echo(GatewayProtocol.ATTACHED));
-        untold.removeIf(session -> tellEnd(session, owner, gateway));
+        untold.removeIf(session -> session.deadlineNs < state.timeNs || tellEnd(session, owner, gateway));
     }
 
     /** The gateway of such a session was gone at its end, and its client would wait for its own long timeout. */
     private boolean tellEnd(final BridgeSession session, final long owner, final BridgeState.Gateway gateway)
     {
-        if (!session.isOfGateway() || !session.fits(gateway.group()) || null != state.session(session.id()))
+        if (!session.fits(gateway.group()))
         {
             return false;
         }
@@ -254,6 +257,27 @@ final class SessionRouter
         host.onSessionClose(session, reason);
     }
 
+    /** As {@link #end}, for a session from before the start of all members. */
+    void endOutlived(final BridgeSession session)
+    {
+        end(session, CloseReason.TIMEOUT);
+        if (null != session && session.isOfGateway())
+        {
+            if (!untold.isEmpty() && untold.getLast().deadlineNs < state.timeNs)
+            {
+                untold.clear();
+            }
+            session.deadlineNs = state.timeNs + UNTOLD_NS;
+            untold.add(session);
+        }
+    }
+
+    /** A gateway's word that it tells of new leaders counts only from the first decision on. */
+    void onFirstDecision()
+    {
+        state.gateways.keySet().forEach(owner -> push(owner, out.echo(GatewayProtocol.TELL_AGAIN)));
+    }
+
     void onEngineSessionClosed(final long owner, final SessionEnd reason)
     {
         final BridgeSession session = state.sessionOfClient(owner);
@@ -322,7 +346,7 @@ final class SessionRouter
      */
     void afterEvents()
     {
-        while (!state.isDecided && !state.closing.isEmpty())
+        while (!state.isDecided && !state.isImport && !state.closing.isEmpty())
         {
             end(state.closing.removeFirst(), CloseReason.SERVICE_ACTION);
         }

@@ -38,6 +38,7 @@ final class Spool implements SnapshotWriter, AutoCloseable
     /** Null once the file has failed, or if there is no directory for one. */
     private String directoryName;
     private FileChannel file;
+    private final boolean isForTaking;
     private final long maxHeapLength;
     private long heapLength;
     private long fileLength;
@@ -45,11 +46,13 @@ final class Spool implements SnapshotWriter, AutoCloseable
 
     /**
      * @param directoryName where the file may be; null if all records have to stay on the heap.
-     * @param maxHeapLength the most bytes that may stay on the heap if the disk has no room.
+     * @param maxHeapLength the most bytes that may stay on the heap if the disk has no room. A snapshot that is being
+     *                      loaded has {@link Long#MAX_VALUE}, because a member must start also then.
      */
     Spool(final String directoryName, final long maxHeapLength)
     {
         this.maxHeapLength = maxHeapLength;
+        isForTaking = Long.MAX_VALUE != maxHeapLength;
         this.directoryName = directoryName;
     }
 
@@ -63,7 +66,7 @@ final class Spool implements SnapshotWriter, AutoCloseable
         if (heapLength > maxHeapLength)
         {
             throw new ClusterException("the snapshot is given up, because neither the disk nor the heap has room for " +
-                "its temporary copy: keep twice the snapshot's size free on the disk of the data directory");
+                "its temporary copy: keep twice the snapshot's size and 256 MiB free in the data directory");
         }
         return pieces.add(isInFile ? new Piece(null, length, checksum(bytes)) : new Piece(bytes, length, 0));
     }
@@ -79,7 +82,7 @@ final class Spool implements SnapshotWriter, AutoCloseable
     {
         try
         {
-            if (new File(directoryName).getUsableSpace() < fileLength + RESERVE_LENGTH)
+            if (new File(directoryName).getUsableSpace() < (isForTaking ? fileLength : 0) + RESERVE_LENGTH)
             {
                 return false;
             }

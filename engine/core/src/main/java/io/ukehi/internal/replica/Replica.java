@@ -351,6 +351,12 @@ public final class Replica
 
     private int doRaft()
     {
+        if (Role.FOLLOWER == raft.role() && !applier.services().hasFollowed() &&
+            RaftListener.NO_LEADER != raft.leaderId() && log.termAt(raft.commitIndex()) == raft.term())
+        {
+            // A leader that is lost before it has committed anything leaves its duties after a start to the next one.
+            applier.services().onFollowing();
+        }
         int workCount = raft.doTimers();
         workCount += raft.doReplication();
         workCount += log.flush();
@@ -365,12 +371,6 @@ public final class Replica
 
     private int apply()
     {
-        if (Role.FOLLOWER == raft.role() && !applier.services().hasFollowed() &&
-            RaftListener.NO_LEADER != raft.leaderId() && log.termAt(raft.commitIndex()) == raft.term())
-        {
-            // A leader that is lost before it has committed anything leaves its duties after a start to the next one.
-            applier.services().onFollowing();
-        }
         applier.pushes().pacing.onCycle(nowNs);
         if (applier.isWaitingForReader())
         {
