@@ -1,10 +1,16 @@
 package io.ukehi.internal.aeron;
 
 import io.ukehi.internal.settings.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Refuses versions of Aeron and Agrona with which Ukehi does not work. Ukehi extends the media driver, whose threads
@@ -25,6 +31,10 @@ public final class AeronVersions
     private static final List<String> TRANSPORT = List.of("io.aeron.Aeron", "io.aeron.driver.MediaDriver");
     private static final List<String> WITH_CLUSTER = List.of("io.aeron.Aeron", "io.aeron.driver.MediaDriver",
         "io.aeron.cluster.ConsensusModule", "io.aeron.archive.Archive");
+
+    /** A text among the constants of a class begins with the byte 1, and with its length in two bytes. */
+    private static final Pattern VERSION = Pattern.compile("(?s)\\x01\\x00.(\\d+\\.\\d+\\.\\d+[-\\w.]*)");
+    private static final String UNKNOWN = "of an unknown version";
 
     private static final ClassLoader LOADER = AeronVersions.class.getClassLoader();
     private static final String PROBLEM = problem(LOADER, false);
@@ -106,22 +116,28 @@ public final class AeronVersions
         }
     }
 
+    /**
+     * Reads the version among the constants of the class that has it. That class cannot be loaded without the jar
+     * aeron-annotations, which a program need not have.
+     */
     private static String versionOf(final Class<?> type)
     {
-        try
+        final URL own = type.getResource(type.getSimpleName() + ".class");
+        final URL version = type.getResource(type.getSimpleName() + "Version.class");
+        // An old jar has no such class, and a newer jar behind it on the class path must not speak for it.
+        if (null == version || !version.toString().replaceFirst("Version\\.class$", ".class").equals(own.toString()))
         {
-            final Class<?> version = Class.forName(type.getName().concat("Version"), true, type.getClassLoader());
-            // An old jar has no such class, and a newer jar behind it on the class path must not speak for it.
-            if (placeOf(version).equals(placeOf(type)))
-            {
-                return (String)version.getField("VERSION").get(null);
-            }
+            return UNKNOWN;
         }
-        catch (final ReflectiveOperationException | LinkageError ignore)
+        try (InputStream in = type.getResourceAsStream(type.getSimpleName() + "Version.class"))
         {
-            // As below.
+            final Matcher constant = VERSION.matcher(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
+            return constant.find() ? constant.group(1) : UNKNOWN;
         }
-        return "of an unknown version";
+        catch (final IOException ignore)
+        {
+            return UNKNOWN;
+        }
     }
 
     /** Only Agrona's own jar says its version. Within another jar, a method that came with 2.4 has to tell. */
@@ -147,8 +163,7 @@ public final class AeronVersions
 
     private static String describeAgrona(final Class<?> agrona)
     {
-        return "Agrona " + Objects.requireNonNullElse(agronaVersion(agrona), "of an unknown version") + " in " +
-            placeOf(agrona);
+        return "Agrona " + Objects.requireNonNullElse(agronaVersion(agrona), UNKNOWN) + " in " + placeOf(agrona);
     }
 
     private static String placeOf(final Class<?> type)
