@@ -1,5 +1,7 @@
 package io.ukehi.internal.cli.bridge;
 
+import io.aeron.CommonContext;
+import io.ukehi.internal.shm.MemberDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks services with the log of a real Aeron Cluster. A check waits most of its time, so several run at once. */
@@ -36,34 +41,55 @@ class ServiceCheckTest
     static Path directory;
 
     private static ExecutorService pool;
+    private static Path purged;
+    private static byte[] purgedRecordings;
+    private static Future<CheckReport> ofPurged;
+    private static Future<CheckReport> ofReopened;
 
     @BeforeAll
-    static void checkAll()
+    static void checkAll() throws IOException
     {
         RecordedCluster.record(directory, false);
-        pool = Executors.newFixedThreadPool(4);
+        purged = directory.resolve("purged");
+        RecordedCluster.record(purged, true);
+        purgedRecordings = Files.readAllBytes(purged.resolve("cluster/recording.log"));
+        pool = Executors.newFixedThreadPool(6);
         for (final Class<?> type : List.of(
+            Tallies.Stuck.class, Tallies.Closing.class, Tallies.Numbering.class, Tallies.EarlyLeader.class,
+            Tallies.Harmless.class, Tallies.Secretive.class,
             Tallies.Hanging.class, Tallies.Good.class, Tallies.Unordered.class, Tallies.Forgetful.class,
             Tallies.ForgetfulLeader.class, Tallies.Clocked.class, Tallies.Resetting.class, Tallies.Demanding.class,
             Tallies.Single.class, Tallies.Unreadable.class, Tallies.HalfLoaded.class))
         {
             REPORTS.put(type, pool.submit(() -> check(type, directory, Tallies.Hanging.class == type ? 8 : 60)));
         }
+        ofPurged = pool.submit(() -> check(Tallies.Imported.class, purged, 60));
+        ofReopened = pool.submit(
+            () -> ServiceCheck.run(settings(Tallies.Imported.class, 60), log(purged, 50), line -> {}, () -> false));
     }
 
     @AfterAll
     static void close()
     {
         pool.close();
+        System.clearProperty(Tallies.Stuck.PROPERTY);
     }
 
     private static CheckReport check(final Class<?> type, final Path member, final int timeoutSeconds)
         throws IOException, InterruptedException
     {
-        return ServiceCheck.run(
-            new CheckSettings(
-                type.getName(), List.of(), TimeUnit.MILLISECONDS, 1, null, Duration.ofSeconds(timeoutSeconds)),
-            Workload.ofLog(member.resolve("cluster"), member.resolve("archive"), 1000), line -> {}, () -> false);
+        return ServiceCheck.run(settings(type, timeoutSeconds), log(member, 1000), line -> {}, () -> false);
+    }
+
+    private static CheckSettings settings(final Class<?> type, final int timeoutSeconds)
+    {
+        return new CheckSettings(
+            type.getName(), List.of(), TimeUnit.MILLISECONDS, 1, null, Duration.ofSeconds(timeoutSeconds));
+    }
+
+    private static Workload log(final Path member, final int limit)
+    {
+        return Workload.ofLog(member.resolve("cluster"), member.resolve("archive"), limit);
     }
 
     /** The report on a service, which must have these problems and no others. */
@@ -89,7 +115,8 @@ class ServiceCheckTest
     void shouldPassAndCountWhenTheServiceIsCorrect() throws Exception
     {
         final CheckReport report = report(Tallies.Good.class);
-        assertEquals(List.of(), report.findings);
+        assertEquals(1, report.findings.size(), report::toString);
+        assertFound(report, Verdict.NOT_CHECKED, "opened sessions anew.*Such sessions: 1");
         assertEquals(RecordedCluster.MESSAGE_COUNT, report.coverage.messages());
         assertEquals(2, report.coverage.restores());
         assertEquals(3, report.coverage.snapshotPositions());
@@ -101,15 +128,111 @@ class ServiceCheckTest
     @Test
     void shouldBeginWithTheOldestUsableSnapshotAndChangeNoFileWhenTheLogIsPurged() throws Exception
     {
-        final Path member = directory.resolve("purged");
-        RecordedCluster.record(member, true);
-        final byte[] before = Files.readAllBytes(member.resolve("cluster/recording.log"));
-        final CheckReport report = check(Tallies.Imported.class, member, 60);
+        final CheckReport report = ofPurged.get();
         assertTrue(report.isPassed() && report.isRestoreShown(), report::toString);
         assertFound(report, Verdict.NOT_CHECKED, "all members begin with the snapshot");
         assertEquals(RecordedCluster.MESSAGE_COUNT * 2 / 3, report.coverage.messages());
         assertEquals(2, report.coverage.restores());
-        assertArrayEquals(before, Files.readAllBytes(member.resolve("cluster/recording.log")));
+        assertArrayEquals(purgedRecordings, Files.readAllBytes(purged.resolve("cluster/recording.log")));
+    }
+
+    @Test
+    void shouldNotShowTheRestoreWhenAllLaterSessionsLackTheirBeginning() throws Exception
+    {
+        final CheckReport report = ofReopened.get();
+        assertTrue(report.isPassed() && !report.isRestoreShown(), report::toString);
+        assertFound(report, Verdict.NOT_CHECKED, "opened sessions anew.*Such sessions: 2");
+        assertFound(report, Verdict.RESTORE_NOT_SHOWN, "sessions that were opened anew");
+    }
+
+    /** How many are on their way at the closing depends on the machine, so this compares two parts of the report. */
+    @Test
+    void shouldCountTheMessagesThatDoNotArrive() throws Exception
+    {
+        final CheckReport report = report(Tallies.Closing.class);
+        final long lost = RecordedCluster.MESSAGE_COUNT - report.coverage.messages();
+        assertEquals(0 == lost ? List.of() : List.of(lost + " of the " + RecordedCluster.MESSAGE_COUNT),
+            report.findings.stream().map(Findings.Item::text).filter(text -> text.contains(" replayed messages"))
+            .map(text -> text.split(" replayed messages")[0]).toList(), report::toString);
+    }
+
+    @Test
+    void shouldBlameTheSnapshotWhenItLacksWhatOnlyTheLeaderSendsToItself() throws Exception
+    {
+        assertFound(report(Tallies.Numbering.class, Verdict.DIFFERS_AFTER_RESTORE), Verdict.DIFFERS_AFTER_RESTORE,
+            "\\(restored\\), as leader, sends \"id \\d+\" to itself");
+    }
+
+    @Test
+    void shouldNotShowTheRestoreWhenNoAnswerThatOnlyALeaderSendsWasCompared() throws Exception
+    {
+        final CheckReport report = REPORTS.get(Tallies.EarlyLeader.class).get();
+        assertTrue(report.isPassed() && !report.isRestoreShown(), report::toString);
+        assertFound(report, Verdict.RESTORE_NOT_SHOWN, "only the leader sends");
+    }
+
+    @Test
+    void shouldOnlyNoteAnOrderOfSessionsATimerAfterEachStartAndAWarning() throws Exception
+    {
+        final CheckReport report = report(Tallies.Harmless.class);
+        assertFound(report, Verdict.MESSAGE_ORDER, "another order.*Tally.java:\\d+");
+        assertFound(report, Verdict.LEADER_DECIDES, "\\(restored\\) sets timer 1");
+        assertFound(report, Verdict.WARNING, "many");
+    }
+
+    @Test
+    void shouldFindExitsThatTheServiceCatchesOrMakesOnItsOwnThread() throws Exception
+    {
+        final CheckReport report = REPORTS.get(Tallies.Secretive.class).get();
+        assertFound(report, Verdict.EXITS, "onSessionMessage on member . calls System.exit\\(3\\).*Tallies.java:\\d+");
+        assertFound(report, Verdict.EXITS, "the thread own calls System.exit\\(4\\).*Tallies.java:\\d+");
+    }
+
+    @Test
+    void shouldNotShowTheRestoreWhenOnlyRestoredServicesThrowOutsideOfEvents() throws Exception
+    {
+        final CheckReport report = REPORTS.get(Tallies.Secretive.class).get();
+        assertFalse(report.isRestoreShown(), report::toString);
+        assertFound(report, Verdict.RESTORE_NOT_SHOWN, "only restored members.*onRoleChange");
+    }
+
+    @Test
+    void shouldEscapeControlCharacters() throws Exception
+    {
+        final String text = REPORTS.get(Tallies.Secretive.class).get().toString();
+        assertTrue(text.contains("no \\x1b[2Jlistener\\x0d\\u009b"), text);
+    }
+
+    @Test
+    void shouldReportAndLeaveNoFilesWhenTheServiceHangsAtItsEnd() throws Exception
+    {
+        assertFound(report(Tallies.Stuck.class, Verdict.HANGS), Verdict.HANGS, "Stuck.onTerminate\\(Tallies.java:\\d+");
+        final Path scratch = Path.of(System.getProperty(Tallies.Stuck.PROPERTY));
+        assertFalse(Files.exists(scratch));
+        assertFalse(Files.exists(Path.of(MemberDriver.directoryName(
+            CommonContext.getAeronDirectoryName(), 1, 0, Members.RESTORED, scratch.resolve("node-2")))));
+    }
+
+    @Test
+    void shouldCompareNothingWhenAskedToStop() throws Exception
+    {
+        final AtomicBoolean isAsked = new AtomicBoolean();
+        final CheckReport report = ServiceCheck.run(settings(Tally.class, 60), log(directory, 1000),
+            line -> isAsked.set(line.startsWith("phase 2")), isAsked::get);
+        assertFound(report, Verdict.INCOMPLETE, "the process ends");
+        assertEquals(0, report.coverage.events());
+    }
+
+    @Test
+    void shouldNeitherSurveyNorImportALogWhenAskedToStop(@TempDir final Path scratch)
+    {
+        final Observations observations = new Observations(settings(Tally.class, 60), scratch);
+        for (final Path member : List.of(directory, purged))
+        {
+            assertThrows(Patience.GivenUp.class,
+                () -> log(member, 1000).open(observations, new Patience(observations, () -> true), null));
+        }
+        assertFalse(Files.exists(scratch.resolve("first.backup")));
     }
 
     @Test

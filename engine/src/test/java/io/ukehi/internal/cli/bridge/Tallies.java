@@ -4,14 +4,17 @@ import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.cluster.client.AeronCluster;
+import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
+import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -136,6 +139,116 @@ final class Tallies
         }
     }
 
+    /** Its snapshot lacks a number that only the leader uses, in a message to itself. */
+    static final class Numbering extends Tally
+    {
+        private long nextId;
+
+        @Override
+        void answer(final ClientSession session)
+        {
+            super.answer(session);
+            final String id = "id " + nextId++;
+            if (isLeader())
+            {
+                cluster.offer(ascii(id), 0, id.length());
+            }
+        }
+    }
+
+    /** Answers on all members, but adds something as leader only in the first phase, before any restore. */
+    static final class EarlyLeader extends Tally
+    {
+        @Override
+        void answer(final ClientSession session)
+        {
+            super.answer(session);
+            if (isLeader() && count < 10)
+            {
+                send(session, "welcome");
+            }
+        }
+    }
+
+    /** Is correct, but serves its sessions in its own order, sets a timer after each start, and gets a warning. */
+    static final class Harmless extends Broadcasting
+    {
+        private boolean isArmed;
+
+        @Override
+        public void onStart(final Cluster host, final Image snapshot)
+        {
+            super.onStart(host, snapshot);
+            sessions.addAll(host.clientSessions());
+        }
+
+        @Override
+        void answer(final ClientSession session)
+        {
+            (0 == cluster.memberId() ? sessions : sessions.reversed()).forEach(each -> send(each, "count " + count));
+            if (!isArmed)
+            {
+                isArmed = cluster.scheduleTimer(1, cluster.time() + 3_600_000);
+                cluster.context().errorHandler().onError(new ClusterException("many", AeronException.Category.WARN));
+            }
+        }
+    }
+
+    /** Hides its exits, and fails at a change of its role only after a restore. */
+    static final class Secretive extends Tally
+    {
+        private boolean isRestored;
+
+        @Override
+        void load(final String saved)
+        {
+            super.load(saved);
+            isRestored = true;
+        }
+
+        @Override
+        void answer(final ClientSession session)
+        {
+            super.answer(session);
+            if (1 == count)
+            {
+                CompletableFuture.runAsync(() -> System.exit(4), task -> new Thread(task, "own").start())
+                    .exceptionally(thrown -> null).join();
+                try
+                {
+                    System.exit(3);
+                }
+                catch (final Exception ignore)
+                {
+                    // As a service does that guards its whole callback.
+                }
+            }
+        }
+
+        @Override
+        public void onRoleChange(final Cluster.Role role)
+        {
+            if (isRestored)
+            {
+                throw new IllegalStateException("no \u001b[2Jlistener\r\u009b");
+            }
+        }
+    }
+
+    /** Closes the first session when its further messages are on their way. */
+    static final class Closing extends Tally
+    {
+        @Override
+        void answer(final ClientSession session)
+        {
+            super.answer(session);
+            if (1 == count)
+            {
+                session.close();
+            }
+        }
+    }
+
     /** Answers correctly after a restore, but then throws, because it has not loaded all of its snapshot. */
     static final class HalfLoaded extends Tally
     {
@@ -254,6 +367,35 @@ final class Tallies
         Quitting()
         {
             Runtime.getRuntime().exit(0);
+        }
+    }
+
+    /** Has a shutdown hook that never ends. */
+    static final class Lingering extends Tally
+    {
+        Lingering()
+        {
+            Runtime.getRuntime().addShutdownHook(new Thread(new CompletableFuture<Void>()::join));
+        }
+    }
+
+    /** Stays in {@code onTerminate}, also after an interrupt, as long as a system property has its directory. */
+    static final class Stuck extends Tally
+    {
+        static final String PROPERTY = "tallies.stuck.directory";
+
+        @Override
+        public void onTerminate(final Cluster host)
+        {
+            if (1 == cluster.memberId())
+            {
+                System.setProperty(PROPERTY, cluster.context().clusterDir().getParent());
+                while (null != System.getProperty(PROPERTY))
+                {
+                    Thread.interrupted();
+                    LockSupport.parkNanos(50_000_000);
+                }
+            }
         }
     }
 

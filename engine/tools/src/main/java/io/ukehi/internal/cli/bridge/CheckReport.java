@@ -3,10 +3,14 @@ package io.ukehi.internal.cli.bridge;
 import io.ukehi.internal.cli.common.Output;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The result of a check: what was found, and how much was exercised. */
 public final class CheckReport
 {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
+
     /**
      * @param phases            the number of phases that were completed.
      * @param messages          the number of clients' messages that have reached the service.
@@ -80,7 +84,7 @@ public final class CheckReport
                 .append(item.text().replace("\n", "\n    ")).append(null == item.line() ? "" : "\n  at " + item.line())
                 .append("\n  ").append(item.verdict().remedy).append(".\n\n");
         }
-        return text + String.format(Locale.ROOT, """
+        return escaped(text) + String.format(Locale.ROOT, """
             What was run: phases %d of %d, messages of clients %d, sessions %d, fired timers %d, messages of the \
             service to itself %d, terms %d, starts of the service %d, of these from the snapshot %d.
             What was compared: events %d, positions of snapshots %d.
@@ -91,8 +95,19 @@ public final class CheckReport
             coverage.terms, coverage.starts, coverage.restores, coverage.events, coverage.snapshotPositions,
             isRestoreShown() ? "The snapshot has restored the service: its later snapshots and " +
             coverage.restoredAnswers + " of its answers were equal to those of a member that has not loaded it." :
-            "This run does not show that the snapshot restores the service" + (isPassed() ?
+            "This run does not show that the snapshot restores the service" + (isPassed() &&
+            0 == coverage.restoredAnswers ?
             ", because no answer of a restored service could be compared" : "") + ". Leave automatic snapshots off.",
             isPassed() ? "PASSED" : "FAILED", problemCount(), findings.size() - problemCount());
+    }
+
+    /** Findings quote the service and its client, and a terminal would obey their control characters. */
+    private static String escaped(final CharSequence text)
+    {
+        return CONTROL.matcher(text.toString().replace("\r\n", "\n")).replaceAll(found ->
+        {
+            final int symbol = found.group().charAt(0);
+            return Matcher.quoteReplacement(String.format(symbol > Byte.MAX_VALUE ? "\\u%04x" : "\\x%02x", symbol));
+        });
     }
 }

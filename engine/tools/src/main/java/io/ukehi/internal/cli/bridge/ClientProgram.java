@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.bridge;
 
 import io.aeron.Aeron;
 import io.aeron.cluster.ConsensusModule;
+import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.internal.cli.common.MarkedProcesses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +50,12 @@ final class ClientProgram extends Workload
         adminWatch = new AdminWatch(ingress, shared.findings);
         patience.addDuty(adminWatch::poll);
         return ingress;
+    }
+
+    @Override
+    ClusterGateway.LeaderChanges leaderChanges()
+    {
+        return ClusterGateway.LeaderChanges.TOLD;
     }
 
     @Override
@@ -125,6 +132,12 @@ final class ClientProgram extends Workload
     void onSessionsEnded()
     {
         // The program learns that by itself, as it would in production.
+    }
+
+    @Override
+    void noteGaps()
+    {
+        // Only the program knows what it has sent.
     }
 
     @Override

@@ -40,6 +40,19 @@ final class EventComparison
     /** Two starts and their actions of one kind, which agree before the index {@code first}. */
     private record Difference(Seen reference, List<Action> expected, Seen other, List<Action> actual, int first)
     {
+        /** Null if the actions agree. */
+        static Difference of(
+            final Seen reference, final List<Action> expected, final Seen other, final List<Action> actual)
+        {
+            int first = 0;
+            while (first < expected.size() && first < actual.size() && expected.get(first).isLike(actual.get(first)))
+            {
+                first++;
+            }
+            return first < expected.size() || first < actual.size() ?
+                new Difference(reference, expected, other, actual, first) : null;
+        }
+
         String text()
         {
             return "at " + reference.event.text() + ":\n" + reference.deed(expected, actual, first) + "\n" +
@@ -56,6 +69,8 @@ final class EventComparison
     long comparedCount;
     /** The number of messages of restored starts to clients that a reference has sent too. */
     long restoredAnswerCount;
+    /** Whether such messages of a restored leader have gone beyond what a follower sends. */
+    boolean hasRestoredLeaderAnswer;
 
     private final Findings findings;
     /** Kinds of actions in which members differ without a snapshot, and those in which only two leaders do. */
@@ -94,33 +109,46 @@ final class EventComparison
                 seen.event.isLeader() == other.event.isLeader()).findFirst().orElse(first);
             for (final Action.Kind kind : Action.Kind.values())
             {
-                compare(kind, varyingAsLeader.contains(kind) ? first : alike, other);
+                final int equalCount = compare(kind, varyingAsLeader.contains(kind) ? first : alike, other);
+                if (Past.RESTORE == other.past() && Action.Kind.MESSAGE == kind)
+                {
+                    restoredAnswerCount += equalCount;
+                    hasRestoredLeaderAnswer |= other.event.isLeader() && equalCount > first.event.actions(kind).size();
+                }
             }
         }
     }
 
-    private void compare(final Action.Kind kind, final Seen reference, final Seen other)
+    /** Returns the number of the actions if they all agree, and otherwise 0. */
+    private int compare(final Action.Kind kind, final Seen reference, final Seen other)
     {
         final Past past = other.past();
         if (varying.contains(Action.Kind.MESSAGE) || hasSnapshotDiffered && past.compareTo(Past.SNAPSHOT) >= 0)
         {
-            return;
+            return 0;
         }
         final List<Action> expected = comparable(reference.event.actions(kind), other.start);
         final List<Action> actual = comparable(other.event.actions(kind), other.start);
-        int first = 0;
-        while (first < expected.size() && first < actual.size() && expected.get(first).isLike(actual.get(first)))
+        final Difference found = Difference.of(reference, byTarget(expected), other, byTarget(actual));
+        if (null != found)
         {
-            first++;
+            explain(kind, found);
+            return 0;
         }
-        if (first < expected.size() || first < actual.size())
+        final Difference order = Action.Kind.MESSAGE == kind ? Difference.of(reference, expected, other, actual) : null;
+        if (null != order)
         {
-            explain(kind, new Difference(reference, expected, other, actual, first));
+            findings.add(
+                Verdict.MESSAGE_ORDER, "members serve their sessions in another order " + order.text(), order.line());
         }
-        else if (Past.RESTORE == past && Action.Kind.MESSAGE == kind)
-        {
-            restoredAnswerCount += first;
-        }
+        return actual.size();
+    }
+
+    /** A service may walk its sessions or timers in any order, as in a hash set. The order for each one stays. */
+    private static List<Action> byTarget(final List<Action> actions)
+    {
+        return actions.size() < 2 ?
+            actions : actions.stream().sorted(Comparator.comparingLong(Action::target)).toList();
     }
 
     /** Forgotten sessions are reported once, and must not hide what else the snapshot leaves out. */
@@ -141,7 +169,8 @@ final class EventComparison
         final Past past = found.other.past();
         final List<Action> ofLeader = isLeader ? found.actual : found.expected;
         final boolean isOtherRole = isLeader != found.reference.event.isLeader();
-        if (Action.Kind.EXCEPTION == kind && (isOtherRole || past.compareTo(Past.SNAPSHOT) < 0))
+        final boolean isOnlySnapshotApart = !isOtherRole && past.compareTo(Past.SNAPSHOT) >= 0;
+        if (Action.Kind.EXCEPTION == kind && !isOnlySnapshotApart)
         {
             // The exception is a finding already. It says more only if the snapshot is its cause.
             if (!isOtherRole)
@@ -155,7 +184,7 @@ final class EventComparison
             findings.add(isMessage ? Verdict.ONLY_AS_LEADER : Verdict.LEADER_DECIDES, kind,
                 "at " + found.other.event.text() + ", only the leader " + extra.text(null), extra.line());
         }
-        else if (Past.ACTING_LEADER == past || isLeader && !isMessage && Action.Kind.EXCEPTION != kind)
+        else if (Past.ACTING_LEADER == past || isLeader && !isMessage && !isOnlySnapshotApart)
         {
             varyingAsLeader.add(kind);
             findings.add(isMessage ? Verdict.LEADERS_DIFFER : Verdict.LEADER_DECIDES, kind, found.text(), found.line());
@@ -165,6 +194,12 @@ final class EventComparison
             varying.add(kind);
             findings.add(
                 isMessage ? Verdict.DIFFERS_WITHOUT_RESTORE : Verdict.LEADER_DECIDES, kind, found.text(), found.line());
+        }
+        else if (Past.RESTORE == past && (Action.Kind.TIMER == kind || Action.Kind.CANCEL == kind) &&
+            contains(found.actual, found.expected))
+        {
+            // Many services set a timer once after each start, and so keep no trace of that in the snapshot.
+            findings.add(Verdict.LEADER_DECIDES, List.of(kind, past), found.text(), found.line());
         }
         else if (isSessionForgotten(found))
         {

@@ -1,5 +1,7 @@
 package io.ukehi.internal.cli.bridge;
 
+import java.util.Set;
+
 /**
  * Takes the place of {@code System} where a checked service calls {@code exit}. That call would end the check, and with
  * the service's exit code. It is public because the service's classes have a loader of their own.
@@ -17,13 +19,24 @@ public final class ExitTrap
         }
     }
 
+    /** A reference to the method leaves only a hidden frame of the service. */
+    private static final StackWalker WALKER = StackWalker.getInstance(
+        Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE, StackWalker.Option.SHOW_HIDDEN_FRAMES));
+
     private ExitTrap()
     {
     }
 
-    /** Throws, because no caller expects this call to return. */
+    /**
+     * Throws, because no caller expects this call to return. It reports first, because the service may catch that, or
+     * may be on a thread of its own.
+     */
     public static void exit(final int code)
     {
-        throw new Exit(code);
+        final Exit exit = new Exit(code);
+        WALKER.walk(frames -> frames.map(frame -> frame.getDeclaringClass().getClassLoader())
+            .filter(ServiceClasses.class::isInstance).map(ServiceClasses.class::cast).findFirst())
+            .ifPresent(classes -> classes.exitHandler.accept(exit));
+        throw exit;
     }
 }

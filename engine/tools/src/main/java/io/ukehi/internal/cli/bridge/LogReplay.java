@@ -7,6 +7,7 @@ import io.aeron.cluster.codecs.MessageHeaderDecoder;
 import io.aeron.cluster.codecs.SessionCloseEventDecoder;
 import io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import io.aeron.cluster.codecs.SessionOpenEventDecoder;
+import io.ukehi.bridge.ClusterGateway;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,8 @@ final class LogReplay extends Workload
     private long total;
     private long sentCount;
     private int round;
+    /** Whether a message that a restored service handles has come through a session whose opening was replayed. */
+    private boolean hasUsedWholeSession;
 
     LogReplay(final Path clusterDirectory, final Path archiveDirectory, final long limit)
     {
@@ -43,7 +46,8 @@ final class LogReplay extends Workload
     }
 
     @Override
-    ConsensusModule.Context open(final Observations shared, final Patience waits, final Aeron aeron) throws IOException
+    ConsensusModule.Context open(final Observations shared, final Patience waits, final Aeron aeron)
+        throws IOException, InterruptedException
     {
         observations = shared;
         patience = waits;
@@ -57,10 +61,10 @@ final class LogReplay extends Workload
     }
 
     /** Returns the position from which to replay a log whose beginning is purged. */
-    private long findFirstState(final RecordedLog log) throws IOException
+    private long findFirstState(final RecordedLog log) throws IOException, InterruptedException
     {
-        final FirstState first =
-            FirstState.importOldest(clusterDirectory, archiveDirectory, log, observations.directory);
+        final FirstState first = patience.runUntilStopped(
+            () -> FirstState.importOldest(clusterDirectory, archiveDirectory, log, observations.directory));
         observations.firstState = first;
         observations.findings.add(Verdict.NOT_CHECKED, RecordedLog.class, "the log is purged before position " +
             log.start + ", so all members begin with the snapshot at position " + first.position() +
@@ -79,6 +83,7 @@ final class LogReplay extends Workload
         {
             for (DirectBuffer entry = all.next(); null != entry; entry = all.next())
             {
+                patience.checkStop();
                 if (entry.capacity() < MessageHeaderDecoder.ENCODED_LENGTH)
                 {
                     throw all.damaged("a message has no header");
@@ -104,6 +109,13 @@ final class LogReplay extends Workload
     {
         return SessionMessageHeaderDecoder.TEMPLATE_ID == header.templateId() &&
             message.wrapAndApplyHeader(entry, 0, header).clusterSessionId() >= 0;
+    }
+
+    /** A gateway that tells of a new leader drops what was sent before that news, and nobody would send it again. */
+    @Override
+    ClusterGateway.LeaderChanges leaderChanges()
+    {
+        return ClusterGateway.LeaderChanges.HIDDEN;
     }
 
     @Override
@@ -134,6 +146,8 @@ final class LogReplay extends Workload
             sessions.send(message.clusterSessionId(), entry, AeronCluster.SESSION_HEADER_LENGTH,
                 entry.capacity() - AeronCluster.SESSION_HEADER_LENGTH);
             sentCount++;
+            hasUsedWholeSession |=
+                round > Phases.WORKING_UNTIL_SNAPSHOT && sessions.isWhole(message.clusterSessionId());
         }
         else if (SessionOpenEventDecoder.TEMPLATE_ID == header.templateId())
         {
@@ -153,6 +167,29 @@ final class LogReplay extends Workload
     void onSessionsEnded()
     {
         sessions.disconnectAll();
+    }
+
+    @Override
+    void noteGaps()
+    {
+        final long lostCount = sentCount - observations.messageCount();
+        if (lostCount > 0)
+        {
+            observations.findings.add(Verdict.NOT_CHECKED, Workload.class, lostCount + " of the " + sentCount +
+                " replayed messages have not reached the service, as happens when it closes their session", null);
+        }
+        if (sessions.reopenedCount > 0)
+        {
+            observations.findings.add(Verdict.NOT_CHECKED, ReplayedSessions.class, "the check has opened sessions " +
+                "anew without their earlier messages, such as a logon, so the service may have refused their later " +
+                "ones. Such sessions: " + sessions.reopenedCount, null);
+            if (!hasUsedWholeSession)
+            {
+                observations.findings.add(Verdict.RESTORE_NOT_SHOWN, ReplayedSessions.class, "all messages after the " +
+                    "snapshot came through sessions that were opened anew, so equal answers may be equal refusals. " +
+                    "Use a log that has the beginning of its sessions, or --ingress", null);
+            }
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.bridge;
 
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.bridge.ServiceBridge;
+import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.ClusterRestore;
 import io.ukehi.internal.os.FreePorts;
 import io.ukehi.node.NodeContext;
@@ -39,6 +40,7 @@ final class Members
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(750);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LAST_WAIT = Duration.ofSeconds(5);
+    private static final int MAX_TRANSFERS = 10;
 
     private final Observations observations;
     private final SnapshotCopies copies;
@@ -67,9 +69,11 @@ final class Members
         patience.addDuty(this::checkRunning);
     }
 
-    String endpoints()
+    /** By default a client listens at all addresses of the machine. */
+    ClientContext clientSettings()
     {
-        return addresses.replaceAll(":[0-9]+:", ":");
+        return DefaultSettings.of(new ClientContext()).endpoints(addresses.replaceAll(":[0-9]+:", ":"))
+            .responseChannel("aeron:udp?endpoint=localhost:0");
     }
 
     private void checkRunning()
@@ -84,13 +88,17 @@ final class Members
     }
 
     /** Gives all members the state in a backup, before their first start. */
-    void restore(final Path backup) throws IOException
+    void restore(final Path backup) throws IOException, InterruptedException
     {
-        final ClusterRestore restore = ClusterRestore.prepare(backup, addresses, 0);
-        for (final int id : ALL)
+        patience.runUntilStopped(() ->
         {
-            restore.restore(id, directory("node-" + id));
-        }
+            final ClusterRestore restore = ClusterRestore.prepare(backup, addresses, 0);
+            for (final int id : ALL)
+            {
+                restore.restore(id, directory("node-" + id));
+            }
+            return restore;
+        });
     }
 
     void start(final int id)
@@ -101,7 +109,9 @@ final class Members
                 .errorHandler(error -> observations.onError(id, error)))
             .timeUnit(observations.settings.timeUnit());
         Optional.ofNullable(observations.settings.maxMessageLength()).ifPresent(bridge::maxMessageLength);
-        final NodeContext context = new NodeContext().memberId(id).members(addresses)
+        final NodeContext context = DefaultSettings.of(new NodeContext()).memberId(id).members(addresses)
+            // A member that hangs cannot remove its driver's files, so they lie where the check does that.
+            .aeronDirectoryName(observations.directory.resolve("driver-" + id).toString())
             .dataDirectory(directory("node-" + id)).segmentLength(8 * 1024 * 1024)
             .snapshotEntries(0).snapshotLength(0).snapshotIntervalNs(0)
             // A leader that keeps its log never sends its snapshot to the others.
@@ -134,16 +144,26 @@ final class Members
 
     void stop(final int id)
     {
-        patience.run("the end of member " + id, nodes.remove(id)::close);
+        try
+        {
+            patience.run("the end of member " + id, nodes.remove(id)::close);
+        }
+        catch (final IllegalStateException ex)
+        {
+            // A node has its own limit for a callback, which may be shorter than the check's.
+            throw observations.calls.reportHanging(LAST_WAIT) ?
+                new Patience.GivenUp() : patience.giveUp("member " + id + " cannot stop: " + ex.getMessage());
+        }
     }
 
-    /** Waits for a leader, and returns its id. */
+    /** Waits for one leader, and returns its id. The old one may still claim that role after a transfer. */
     int leader()
     {
         final int[] found = new int[1];
         patience.await("a leader", () ->
         {
-            nodes.forEach((id, node) -> found[0] = node.isLeader() ? id : found[0]);
+            final List<Integer> leaders = nodes.keySet().stream().filter(id -> nodes.get(id).isLeader()).toList();
+            found[0] = 1 == leaders.size() ? leaders.getFirst() : 0;
             return 0 != found[0];
         }, () -> nodes.values().stream().mapToLong(Members::applied).sum());
         return found[0];
@@ -153,13 +173,23 @@ final class Members
     void lead(final int id)
     {
         catchUp();
-        patience.await("member " + id + " to lead", () ->
+        for (int i = 0; i < MAX_TRANSFERS; i++)
         {
-            nodes.values().stream().filter(node -> node.isLeader() && node != nodes.get(id))
-                .forEach(node -> node.transferLeadership(id));
-            return patience.isMet(RETRY_INTERVAL, nodes.get(id)::isLeader, () -> 0);
-        });
-        catchUp();
+            patience.await("member " + id + " to lead", () ->
+            {
+                nodes.values().stream().filter(node -> node.isLeader() && node != nodes.get(id))
+                    .forEach(node -> node.transferLeadership(id));
+                return patience.isMet(RETRY_INTERVAL, nodes.get(id)::isLeader, () -> 0);
+            });
+            catchUp();
+            // A long snapshot at the beginning of the term may have cost it the leadership.
+            if (id == leader())
+            {
+                return;
+            }
+        }
+        throw patience.giveUp(
+            "member " + id + " has lost the leadership " + MAX_TRANSFERS + " times at the beginning of its term");
     }
 
     /** Waits until the running members have applied what the leader has now. */

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.bridge;
 
+import io.aeron.exceptions.AeronException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class Observations
 
     ServiceClasses newClasses()
     {
-        return new ServiceClasses(settings, file -> UnsupportedCalls.inspect(file, findings));
+        return new ServiceClasses(settings, file -> UnsupportedCalls.inspect(file, findings), calls::onExit);
     }
 
     synchronized Start newStart(final int memberId)
@@ -74,10 +75,20 @@ final class Observations
     void onError(final int memberId, final Throwable error)
     {
         final boolean isOfSnapshot = isTakingSnapshot && Members.RESTORED == memberId;
-        if (!isOfSnapshot || !hasSnapshotFailed)
+        final String prefix = "member " + memberId + " reports ";
+        if (error instanceof AeronException warning && AeronException.Category.WARN == warning.category())
         {
-            final boolean isNew = calls.report(isOfSnapshot ? Verdict.SNAPSHOT_FAILS : Verdict.EXCEPTION,
-                "member " + memberId + " reports ", error);
+            calls.report(Verdict.WARNING, prefix, error);
+        }
+        else if (!isOfSnapshot || !hasSnapshotFailed)
+        {
+            final boolean isNew =
+                calls.report(isOfSnapshot ? Verdict.SNAPSHOT_FAILS : Verdict.EXCEPTION, prefix, error);
+            if (isNew)
+            {
+                starts.stream().filter(start -> memberId == start.memberId).reduce((older, newer) -> newer)
+                    .ifPresent(start -> calls.onFailure("a report to the error handler", start, error));
+            }
             if (isNew && isOfSnapshot)
             {
                 hasSnapshotFailed = true;

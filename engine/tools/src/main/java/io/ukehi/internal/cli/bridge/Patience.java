@@ -1,8 +1,10 @@
 package io.ukehi.internal.cli.bridge;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,7 @@ import org.agrona.LangUtil;
 final class Patience
 {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Duration LAST_WAIT = Duration.ofSeconds(3);
 
     /** The check cannot go on. The findings say why. */
     static final class GivenUp extends RuntimeException
@@ -90,18 +93,50 @@ final class Patience
         return true;
     }
 
-    /** Does one round of the duties. */
-    void serve()
+    /** Gives up if the process is asked to end. */
+    void checkStop()
     {
         if (isStopAsked.getAsBoolean())
         {
             throw giveUp("the process ends, because of a signal or because the service has called System.exit");
         }
+    }
+
+    /** Does one round of the duties. */
+    void serve()
+    {
+        checkStop();
         if (observations.calls.reportHanging(timeout))
         {
             throw new GivenUp();
         }
         duties.forEach(Runnable::run);
+    }
+
+    /** Runs work on files on another thread. It takes as long as they need, so only a stop ends it early. */
+    <T> T runUntilStopped(final Callable<T> task) throws IOException, InterruptedException
+    {
+        checkStop();
+        final FutureTask<T> future = new FutureTask<>(task);
+        final Thread thread = Thread.ofPlatform().name("ukehi-check-files").daemon().start(future);
+        try
+        {
+            while (!thread.join(Duration.ofNanos(PAUSE_NS)))
+            {
+                checkStop();
+            }
+        }
+        finally
+        {
+            // It must not write to the check's directory after that is removed.
+            thread.interrupt();
+            thread.join(LAST_WAIT);
+        }
+        if (Future.State.FAILED == future.state())
+        {
+            LangUtil.rethrowUnchecked(future.exceptionNow());
+        }
+        return future.resultNow();
     }
 
     /** Runs something that may block on another thread, and throws what it throws. */

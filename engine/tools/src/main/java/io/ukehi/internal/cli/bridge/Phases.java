@@ -2,7 +2,6 @@ package io.ukehi.internal.cli.bridge;
 
 import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
-import io.ukehi.client.ClientContext;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,6 +13,8 @@ final class Phases
     static final int COUNT = 7;
     /** How often the clients work: twice in the phase of the snapshot, and not in the last one. */
     static final int WORKING_COUNT = 7;
+    /** So many of these rounds begin before the snapshot is taken. */
+    static final int WORKING_UNTIL_SNAPSHOT = 2;
 
     /** The number of phases that have begun, and that have ended. */
     private int begunCount;
@@ -100,6 +101,7 @@ final class Phases
         members.lead(Members.RESTORED == members.leader() ? Members.CONTROL : Members.RESTORED);
         // A service may also fail in onTerminate.
         Members.ALL.forEach(members::stop);
+        workload.noteGaps();
         endedCount++;
     }
 
@@ -128,7 +130,7 @@ final class Phases
         members.lead(Members.CONTROL);
         gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
             Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
-            new ClientContext().endpoints(members.endpoints()));
+            members.clientSettings(), workload.leaderChanges());
         patience.await("the gateway to reach the members", gateway::isAttached);
     }
 

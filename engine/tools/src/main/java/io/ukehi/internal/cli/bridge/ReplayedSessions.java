@@ -7,7 +7,9 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.security.Authenticator;
 import io.aeron.security.SessionProxy;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -26,10 +28,15 @@ final class ReplayedSessions
     private static final int MAX_SESSIONS = 100_000;
     private static final byte[] NO_BYTES = new byte[0];
 
+    /** How often a session was opened for a message, without the messages before it. */
+    int reopenedCount;
+
     private final Aeron aeron;
     private final Patience patience;
     private final Map<Long, byte[]> principals;
     private final Map<Long, AeronCluster> clients = new HashMap<>();
+    /** The recorded ids of the sessions that have lasted since their replayed opening. */
+    private final Set<Long> whole = new HashSet<>();
     /** Of the one client that is connecting. The gateway's thread reads it. */
     private volatile byte[] principal = NO_BYTES;
 
@@ -52,6 +59,20 @@ final class ReplayedSessions
     {
         principals.put(id, recordedPrincipal);
         connect(id);
+        whole.add(id);
+    }
+
+    /** Whether the service has got all of a session so far. */
+    boolean isWhole(final long id)
+    {
+        return whole.contains(id);
+    }
+
+    private AeronCluster reopen(final long id)
+    {
+        whole.remove(id);
+        reopenedCount++;
+        return connect(id);
     }
 
     private AeronCluster connect(final long id)
@@ -77,7 +98,7 @@ final class ReplayedSessions
         patience.await("the gateway to take a message", () ->
         {
             final AeronCluster known = clients.get(id);
-            final AeronCluster client = null == known || known.isClosed() ? connect(id) : known;
+            final AeronCluster client = null == known || known.isClosed() ? reopen(id) : known;
             if (length + AeronCluster.SESSION_HEADER_LENGTH > client.ingressPublication().maxMessageLength())
             {
                 throw patience.giveUp("the log has a message of " + length + " bytes, which is longer than the " +
@@ -90,6 +111,7 @@ final class ReplayedSessions
     void close(final long id)
     {
         principals.remove(id);
+        whole.remove(id);
         CloseHelper.quietClose(clients.remove(id));
     }
 

@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.bridge;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,13 @@ final class ServiceCalls
     {
     }
 
+    /** Where something was thrown, on whichever member. */
+    record Failure(String call, String type, String line)
+    {
+    }
+
     private final Findings findings;
+    private final Map<Failure, Boolean> isOnlyAfterRestore = new ConcurrentHashMap<>();
     private final Map<Thread, Running> running = new ConcurrentHashMap<>();
     private final Set<Throwable> reported = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private volatile boolean isAbandoned;
@@ -44,7 +51,8 @@ final class ServiceCalls
         catch (final Throwable thrown)
         {
             report("onTakeSnapshot".equals(name) ? Verdict.SNAPSHOT_FAILS : Verdict.EXCEPTION,
-                name + " on " + caller + (thrown instanceof ExitTrap.Exit ? " calls " : " throws "), thrown);
+                name + " on " + caller + " throws ", thrown);
+            onFailure(name, caller, thrown);
             throw thrown;
         }
         finally
@@ -55,6 +63,35 @@ final class ServiceCalls
                 running.remove(thread);
             }
         }
+    }
+
+    /** The thread that has called {@code System.exit}. */
+    void onExit(final ExitTrap.Exit exit)
+    {
+        final Running call = running.get(Thread.currentThread());
+        report(Verdict.EXITS, (null == call ? "the thread " + Thread.currentThread().getName() :
+            call.name + " on " + call.caller) + " calls ", exit);
+        if (null != call)
+        {
+            onFailure(call.name, call.caller, exit);
+        }
+    }
+
+    /** Notes who has failed. Only events are compared, so nothing else would tie this failure to the restore. */
+    void onFailure(final String name, final Object caller, final Throwable thrown)
+    {
+        if (!isAbandoned)
+        {
+            isOnlyAfterRestore.merge(
+                new Failure(name, thrown.getClass().getName(), SourceLines.of(thrown.getStackTrace())),
+                caller instanceof Start start && start.isRestored, Boolean::logicalAnd);
+        }
+    }
+
+    /** The failures that no start without a restore has had. */
+    List<Failure> failuresOnlyAfterRestore()
+    {
+        return isOnlyAfterRestore.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey).toList();
     }
 
     /** Returns false if this exception or its cause was reported before, as it is when it reaches an error handler. */
@@ -99,10 +136,11 @@ final class ServiceCalls
     {
         running.forEach((thread, call) ->
         {
-            if (System.nanoTime() - call.sinceNs > limit.toNanos())
+            final Duration age = Duration.ofNanos(System.nanoTime() - call.sinceNs);
+            if (age.compareTo(limit) > 0)
             {
                 findings.add(Verdict.HANGS, call.name + " on " + call.caller + " has not returned for " +
-                    limit.toSeconds() + " s", SourceLines.of(thread.getStackTrace()));
+                    age.toSeconds() + " s", SourceLines.of(thread.getStackTrace()));
             }
         });
         return findings.has(Verdict.HANGS);

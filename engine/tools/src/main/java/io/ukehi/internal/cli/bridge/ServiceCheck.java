@@ -5,7 +5,6 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -13,12 +12,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /** Runs a service of Aeron Cluster through the {@link Phases} in a temporary directory, and compares its starts. */
 public final class ServiceCheck
 {
+    /** When the process ends, a check has so long to end too. Then its files are removed under it. */
+    public static final Duration STOP_WAIT = Duration.ofSeconds(12);
+
     /** A pause of this process must not count as the death of a media driver or a client within it. */
     private static final Duration LIVENESS_TIMEOUT = Duration.ofDays(1);
 
@@ -49,20 +50,22 @@ public final class ServiceCheck
         final Consumer<String> progress,
         final BooleanSupplier isStopAsked) throws IOException, InterruptedException
     {
-        final Observations observations = new Observations(settings, Files.createTempDirectory("ukehi-check"));
-        try
+        try (ScratchDirectory scratch = new ScratchDirectory(STOP_WAIT))
         {
-            final ServiceCheck check = new ServiceCheck(observations, isStopAsked);
-            if (check.canCreateService())
+            final Observations observations = new Observations(settings, scratch.path);
+            try
             {
-                check.exercise(workload, progress);
+                final ServiceCheck check = new ServiceCheck(observations, isStopAsked);
+                if (check.canCreateService())
+                {
+                    check.exercise(workload, progress);
+                }
+                return check.judge();
             }
-            return check.judge();
-        }
-        finally
-        {
-            observations.starts.forEach(start -> CloseHelper.quietClose(start.trace));
-            IoUtil.delete(observations.directory.toFile(), true);
+            finally
+            {
+                observations.starts.forEach(start -> CloseHelper.quietClose(start.trace));
+            }
         }
     }
 
@@ -152,17 +155,48 @@ public final class ServiceCheck
     {
         final List<Start> starts = List.copyOf(observations.starts);
         final TraceComparison traces = new TraceComparison(findings);
-        traces.compare(starts);
-        final int positions = SnapshotComparison.compare(snapshots, snapshotMethod, findings);
+        final int positions = compare(starts, traces);
         final List<Start> restored = starts.stream().filter(start -> start.isRestored).toList();
         if (Phases.COUNT == phaseCount)
         {
             noteGaps(restored, traces);
+            noteDoubts(traces);
         }
         return new CheckReport(findings.items(), new CheckReport.Coverage(phaseCount, observations.messageCount(),
             traces.count(Event.Kind.OPEN), traces.count(Event.Kind.TIMER), traces.count(Event.Kind.OWN_MESSAGE),
             traces.count(Event.Kind.TERM), starts.size(), restored.size(), traces.events.comparedCount,
             traces.events.restoredAnswerCount, positions));
+    }
+
+    /** Returns the number of positions at which snapshots were compared. */
+    private int compare(final List<Start> starts, final TraceComparison traces) throws IOException
+    {
+        try
+        {
+            traces.compare(starts, patience);
+            return SnapshotComparison.compare(snapshots, snapshotMethod, findings);
+        }
+        catch (final Patience.GivenUp ignore)
+        {
+            // The findings have it.
+            return 0;
+        }
+    }
+
+    /** Says why equal answers and snapshots do not show the restore, unless a finding does so already. */
+    private void noteDoubts(final TraceComparison traces)
+    {
+        if (findings.items().stream().anyMatch(item -> item.verdict().isAgainstSnapshot()))
+        {
+            return;
+        }
+        if (findings.has(Verdict.ONLY_AS_LEADER) && !traces.events.hasRestoredLeaderAnswer)
+        {
+            findings.add(Verdict.RESTORE_NOT_SHOWN, Verdict.ONLY_AS_LEADER,
+                "no message that only the leader sends could be compared after the restore", null);
+        }
+        observations.calls.failuresOnlyAfterRestore().forEach(failure -> findings.add(Verdict.RESTORE_NOT_SHOWN,
+            failure, "only restored members have " + failure.type() + " in " + failure.call(), failure.line()));
     }
 
     private void noteGaps(final List<Start> restored, final TraceComparison traces)

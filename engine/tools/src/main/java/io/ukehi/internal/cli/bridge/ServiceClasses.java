@@ -32,15 +32,20 @@ final class ServiceClasses extends ClassLoader
         registerAsParallelCapable();
     }
 
+    /** Gets the calls of {@code System.exit}, on the calling thread. */
+    final Consumer<ExitTrap.Exit> exitHandler;
+
     private final CheckSettings settings;
     private final Consumer<byte[]> inspector;
 
     /** @param inspector gets the file of each class that is loaded anew. */
-    ServiceClasses(final CheckSettings settings, final Consumer<byte[]> inspector)
+    ServiceClasses(
+        final CheckSettings settings, final Consumer<byte[]> inspector, final Consumer<ExitTrap.Exit> exitHandler)
     {
         super(NAME, ServiceClasses.class.getClassLoader());
         this.settings = settings;
         this.inspector = inspector;
+        this.exitHandler = exitHandler;
     }
 
     boolean isShared(final String name)

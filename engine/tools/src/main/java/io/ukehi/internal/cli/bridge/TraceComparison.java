@@ -31,7 +31,8 @@ final class TraceComparison
         return hasSetTimer;
     }
 
-    void compare(final List<Start> starts) throws IOException
+    /** @throws Patience.GivenUp at a stop, because long traces take longer than the process waits. */
+    void compare(final List<Start> starts, final Patience patience) throws IOException
     {
         final List<Trace.Reader> readers = new ArrayList<>();
         try
@@ -44,6 +45,7 @@ final class TraceComparison
             }
             while (Stream.of(heads).anyMatch(Objects::nonNull))
             {
+                patience.checkStop();
                 final long position =
                     Stream.of(heads).filter(Objects::nonNull).mapToLong(Event::position).min().orElseThrow();
                 final List<Seen> all = new ArrayList<>();

@@ -6,7 +6,8 @@ import java.util.Locale;
 /** The kinds of findings, each with its remedy. Problems come first, and make the check fail. */
 enum Verdict
 {
-    HANGS(true, "Let each callback return. If the service only needs more time, raise --timeout"),
+    HANGS(true, "Let each callback return. If the service only needs more time, raise --timeout. A member that " +
+        "stops waits 20 s at most"),
     INCOMPLETE(true, "Remove the cause, and run the check again. On a slow machine, raise --timeout"),
     NO_MESSAGES(true, "Let the client connect to the endpoints of --ingress and send, or name a log with messages"),
     DIFFERS_WITHOUT_RESTORE(true, "Use only the events and cluster.time(): no local clock, randomness, identity " +
@@ -30,6 +31,7 @@ enum Verdict
         "onTerminate when it gets the leader's snapshot, and System.exit never returns within a shutdown hook"),
     UNSUPPORTED(true, "Do without it, or stay with Aeron Cluster. You can also set a part of the context yourself, " +
         "in the context that you give to the ServiceBridge"),
+    RESTORE_NOT_SHOWN(false, "Leave automatic snapshots off until a run shows the restore"),
     ONLY_AS_LEADER(false, "That is allowed, but answers in flight are lost with the leader, and clients must recover " +
         "at onNewLeader. Keep the gateway's default, and do not use --hide-leader-changes"),
     LEADERS_DIFFER(false, "That is allowed, because only the leader sends these messages. But they cannot show " +
@@ -37,6 +39,9 @@ enum Verdict
     IGNORES_SESSIONS(false, "If the service keeps anything for each session, do not use ServiceBridge.keepSessions()"),
     LEADER_DECIDES(false, "That works as on Aeron Cluster: the leader decides, and what is pending is lost with it. " +
         "Let a new leader make up for it in onNewLeadershipTermEvent"),
+    MESSAGE_ORDER(false, "Each session gets the same messages. Use a fixed order before you use the gateway's " +
+        "--hide-leader-changes, which needs the same order on all members"),
+    WARNING(false, "A member goes on after a warning. See whether its cause would arise in production"),
     SNAPSHOT_ORDER(false, "That is harmless unless the service's behaviour depends on that order"),
     CLIENT(false, "Check that the client does what you expect. It must connect again after a restart of all members"),
     NOT_CHECKED(false, "Check this in another way, or change the run so that it is covered");
@@ -52,7 +57,8 @@ enum Verdict
 
     boolean isAgainstSnapshot()
     {
-        return isProblem && !EnumSet.of(EXCEPTION, ONE_OBJECT, EXITS, UNSUPPORTED).contains(this);
+        return isProblem ? !EnumSet.of(EXCEPTION, ONE_OBJECT, EXITS, UNSUPPORTED).contains(this) :
+            RESTORE_NOT_SHOWN == this || LEADERS_DIFFER == this;
     }
 
     String label()

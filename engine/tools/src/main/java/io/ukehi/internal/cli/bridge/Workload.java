@@ -2,6 +2,7 @@ package io.ukehi.internal.cli.bridge;
 
 import io.aeron.Aeron;
 import io.aeron.cluster.ConsensusModule;
+import io.ukehi.bridge.ClusterGateway;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,13 +30,20 @@ public abstract class Workload
     }
 
     /** Prepares the work, and returns the settings of the gateway. */
-    abstract ConsensusModule.Context open(Observations observations, Patience patience, Aeron aeron) throws IOException;
+    abstract ConsensusModule.Context open(Observations observations, Patience patience, Aeron aeron)
+        throws IOException, InterruptedException;
+
+    /** What the gateway tells its clients. */
+    abstract ClusterGateway.LeaderChanges leaderChanges();
 
     /** Does one round of work. There are {@link Phases#WORKING_COUNT} calls. */
     abstract void work() throws IOException, InterruptedException;
 
     /** All members have stopped, so the sessions are gone. */
     abstract void onSessionsEnded();
+
+    /** All phases have ended. Reports what the work has left out. */
+    abstract void noteGaps();
 
     /** Releases everything, also if {@link #open} has failed or was not called. */
     abstract void close() throws InterruptedException;

@@ -1,0 +1,61 @@
+package io.ukehi.internal.cli.bridge;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+/** What a whole check cannot show, or only after a long wait. */
+@Timeout(60)
+class CheckPartsTest
+{
+    private final Observations observations = new Observations(
+        new CheckSettings("none", List.of(), TimeUnit.MILLISECONDS, 1, null, Duration.ofSeconds(60)), Path.of("none"));
+
+    @Test
+    void shouldRemoveTheFilesInTheHookWhenTheCheckDoesNotEnd() throws Exception
+    {
+        try (ScratchDirectory scratch = new ScratchDirectory(Duration.ZERO))
+        {
+            Files.writeString(scratch.path.resolve("state"), "secret");
+            scratch.hook.run();
+            assertFalse(Files.exists(scratch.path));
+        }
+    }
+
+    @Test
+    void shouldEndWorkOnFilesWhenAskedToStop() throws Exception
+    {
+        final CountDownLatch begun = new CountDownLatch(1);
+        final CountDownLatch ended = new CountDownLatch(1);
+        final Patience patience = new Patience(observations, () -> 0 == begun.getCount());
+        assertThrows(Patience.GivenUp.class, () -> patience.runUntilStopped(() ->
+        {
+            try
+            {
+                begun.countDown();
+                return new CountDownLatch(1).await(1, TimeUnit.DAYS);
+            }
+            finally
+            {
+                ended.countDown();
+            }
+        }));
+        ended.await();
+    }
+
+    @Test
+    void shouldLetTheGatewayListenForTheMembersOnlyOnLoopback()
+    {
+        assertEquals("aeron:udp?endpoint=localhost:0", new Members(
+            observations, null, new Patience(observations, () -> false), "none").clientSettings().responseChannel());
+    }
+}
