@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.json.JSONArray;
@@ -26,6 +27,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BridgeCheckCommandTest
 {
     private static final String FIXTURES = "io.ukehi.internal.cli.bridge.";
+    /** Each would stop a member or a gateway that took it. */
+    private static final Map<String, String> MACHINE_SETTINGS = Map.of(
+        "UKEHI_GROUPS", "2", "UKEHI_DRIVER_MODE", "external", "UKEHI_SESSION_LIMIT", "many",
+        "UKEHI_CLIENT_CLUSTER_ID", "7", "UKEHI_CLIENT_SECURITY_DIR", "missing");
 
     @TempDir
     private Path directory;
@@ -46,11 +51,14 @@ class BridgeCheckCommandTest
         throws IOException, InterruptedException
     {
         final Path temporary = Files.createDirectory(directory.resolve("tmp"));
-        final List<String> command = java("-Djava.io.tmpdir=" + temporary, "io.ukehi.cli.UkehiTool", "bridge", "check",
+        final List<String> command = java("-Djava.io.tmpdir=" + temporary, "-Dukehi.joining=true",
+            "io.ukehi.cli.UkehiTool", "bridge", "check",
             "--output", "json", "--service", FIXTURES + service, "--ingress", ingress, "--phase", "1", "--");
         command.addAll(client);
-        final Process process = new ProcessBuilder(command).redirectOutput(directory.resolve("out").toFile())
-            .redirectError(directory.resolve("err").toFile()).start();
+        final ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(directory.resolve("out").toFile())
+            .redirectError(directory.resolve("err").toFile());
+        builder.environment().putAll(MACHINE_SETTINGS);
+        final Process process = builder.start();
         try
         {
             final int code = process.waitFor();
@@ -98,6 +106,15 @@ class BridgeCheckCommandTest
         assertEquals(List.of("client: the client has ended with the code 3. Its output ends with:\nno such host"),
             texts(report, "note"));
         assertFalse(report.getBoolean("isRestoreShown"));
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(60)
+    void shouldEndWhenAShutdownHookOfTheServiceDoesNot() throws Exception
+    {
+        assertEquals(List.of("no-messages: no message of a client has reached the service"),
+            texts(failedCheck("Tallies$Lingering", List.of("true")), "problem"));
     }
 
     @Tag("long")

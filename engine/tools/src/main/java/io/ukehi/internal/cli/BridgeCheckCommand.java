@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,7 +34,9 @@ import picocli.CommandLine.Spec;
         "with 1 if there is a problem.")
 final class BridgeCheckCommand implements Callable<Integer>
 {
-    private static final long STOP_TIMEOUT_MS = 15_000;
+    /** Leaves time to remove the files of a check that has not ended. */
+    private static final long STOP_TIMEOUT_MS = ServiceCheck.STOP_WAIT.plusSeconds(3).toMillis();
+    private static final long HOOK_WAIT_MS = 3_000;
 
     @Spec
     private CommandSpec spec;
@@ -113,8 +116,13 @@ final class BridgeCheckCommand implements Callable<Integer>
         BridgeCommand.checkJars();
         // The service may print too.
         output.explain();
+        final CompletableFuture<Integer> code = new CompletableFuture<>();
         try (StopSignal stop = new StopSignal(STOP_TIMEOUT_MS))
         {
+            if (isOwnProcess())
+            {
+                Thread.ofPlatform().name("ukehi-check-end").daemon().start(() -> limitExit(stop, code));
+            }
             final CheckReport report = ServiceCheck.run(
                 settings,
                 null == log ?
@@ -128,7 +136,35 @@ final class BridgeCheckCommand implements Callable<Integer>
                 // The service may have begun the exit, with a code that says that all is well.
                 Runtime.getRuntime().halt(1);
             }
-            return report.isPassed() ? 0 : 1;
+            code.complete(report.isPassed() ? 0 : 1);
+            return code.join();
+        }
+        finally
+        {
+            code.complete(1);
+        }
+    }
+
+    /** Whether the process exits after this command. A program that only calls the command must keep its own hooks. */
+    private static boolean isOwnProcess()
+    {
+        return StackWalker.getInstance().walk(frames -> frames.anyMatch(
+            frame -> frame.getClassName().endsWith(".cli.QuickStart") && "main".equals(frame.getMethodName())));
+    }
+
+    /** Once the exit has begun, ends the process in time. A shutdown hook of the service may wait for ever. */
+    private static void limitExit(final StopSignal stop, final CompletableFuture<Integer> code)
+    {
+        try
+        {
+            stop.await(Long.MAX_VALUE);
+            final int known = code.completeOnTimeout(1, STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+            Thread.sleep(HOOK_WAIT_MS);
+            Runtime.getRuntime().halt(known);
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
         }
     }
 
