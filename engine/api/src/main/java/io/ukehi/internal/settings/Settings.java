@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.BitUtil;
 
@@ -19,6 +20,8 @@ import org.agrona.BitUtil;
  */
 public final class Settings
 {
+    private static final ThreadLocal<Boolean> IGNORES_MACHINE = new ThreadLocal<>();
+
     private final SettingList declared;
     /** Keyed by identity, because the first hash of a record would add 10 ms to each run of the command line. */
     private final Map<Setting<?>, Object> values = new IdentityHashMap<>();
@@ -38,10 +41,24 @@ public final class Settings
         {
             final String name = setting.property();
             final String text = System.getProperty(name, environment.get(environmentName(name)));
-            if (null != text)
+            if (null != text && null == IGNORES_MACHINE.get())
             {
                 read(setting, text.trim());
             }
+        }
+    }
+
+    /** Makes a context that ignores the system properties and the environment, which may be those of a real member. */
+    public static <T> T withDefaults(final Supplier<T> constructor)
+    {
+        IGNORES_MACHINE.set(Boolean.TRUE);
+        try
+        {
+            return constructor.get();
+        }
+        finally
+        {
+            IGNORES_MACHINE.remove();
         }
     }
 

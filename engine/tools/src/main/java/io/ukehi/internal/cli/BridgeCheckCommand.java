@@ -119,7 +119,7 @@ final class BridgeCheckCommand implements Callable<Integer>
         final CompletableFuture<Integer> code = new CompletableFuture<>();
         try (StopSignal stop = new StopSignal(STOP_TIMEOUT_MS))
         {
-            if (isOwnProcess())
+            if (StopSignal.isOwnProcess)
             {
                 Thread.ofPlatform().name("ukehi-check-end").daemon().start(() -> limitExit(stop, code));
             }
@@ -143,13 +143,6 @@ final class BridgeCheckCommand implements Callable<Integer>
         {
             code.complete(1);
         }
-    }
-
-    /** Whether the process exits after this command. A program that only calls the command must keep its own hooks. */
-    private static boolean isOwnProcess()
-    {
-        return StackWalker.getInstance().walk(frames -> frames.anyMatch(
-            frame -> frame.getClassName().endsWith(".cli.QuickStart") && "main".equals(frame.getMethodName())));
     }
 
     /** Once the exit has begun, ends the process in time. A shutdown hook of the service may wait for ever. */

@@ -5,6 +5,7 @@ import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.StandardOutput;
+import io.ukehi.internal.cli.common.StopSignal;
 import io.ukehi.internal.cli.kv.GetCommand;
 import io.ukehi.internal.cli.kv.PutCommand;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ public final class QuickStart
 
     public static void main(final String[] args)
     {
+        StopSignal.isOwnProcess = true;
         final StandardOutput output = StandardOutput.install();
         final int code = run(Arguments.asGiven(args));
         // A server's exit code does not depend on whether its output could be written.

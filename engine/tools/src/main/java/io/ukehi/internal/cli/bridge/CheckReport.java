@@ -1,16 +1,14 @@
 package io.ukehi.internal.cli.bridge;
 
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.cli.common.Terminal;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The result of a check: what was found, and how much was exercised. */
 public final class CheckReport
 {
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
-
     /**
      * @param phases            the number of phases that were completed.
      * @param messages          the number of clients' messages that have reached the service.
@@ -104,10 +102,6 @@ public final class CheckReport
     /** Findings quote the service and its client, and a terminal would obey their control characters. */
     private static String escaped(final CharSequence text)
     {
-        return CONTROL.matcher(text.toString().replace("\r\n", "\n")).replaceAll(found ->
-        {
-            final int symbol = found.group().charAt(0);
-            return Matcher.quoteReplacement(String.format(symbol > Byte.MAX_VALUE ? "\\u%04x" : "\\x%02x", symbol));
-        });
+        return new String(Terminal.escaped(text.toString().getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8);
     }
 }

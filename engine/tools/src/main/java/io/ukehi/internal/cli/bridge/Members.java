@@ -5,6 +5,7 @@ import io.ukehi.bridge.ServiceBridge;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.offline.ClusterRestore;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.settings.Settings;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.UkehiNode;
@@ -72,7 +73,7 @@ final class Members
     /** By default a client listens at all addresses of the machine. */
     ClientContext clientSettings()
     {
-        return DefaultSettings.of(new ClientContext()).endpoints(addresses.replaceAll(":[0-9]+:", ":"))
+        return Settings.withDefaults(ClientContext::new).endpoints(addresses.replaceAll(":[0-9]+:", ":"))
             .responseChannel("aeron:udp?endpoint=localhost:0");
     }
 
@@ -109,7 +110,7 @@ final class Members
                 .errorHandler(error -> observations.onError(id, error)))
             .timeUnit(observations.settings.timeUnit());
         Optional.ofNullable(observations.settings.maxMessageLength()).ifPresent(bridge::maxMessageLength);
-        final NodeContext context = DefaultSettings.of(new NodeContext()).memberId(id).members(addresses)
+        final NodeContext context = Settings.withDefaults(NodeContext::new).memberId(id).members(addresses)
             // A member that hangs cannot remove its driver's files, so they lie where the check does that.
             .aeronDirectoryName(observations.directory.resolve("driver-" + id).toString())
             .dataDirectory(directory("node-" + id)).segmentLength(8 * 1024 * 1024)

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class StopSignal implements AutoCloseable
 {
+    /** Whether the process exits after the command. A program that only calls a command must keep its own hooks. */
+    public static volatile boolean isOwnProcess;
+
     private static final long DEFAULT_TIMEOUT_MS = 5_000;
 
     private final long timeoutMs;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
+import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.internal.cli.common.Arguments;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.kv.KvEntry;

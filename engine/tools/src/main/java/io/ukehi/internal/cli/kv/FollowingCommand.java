@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
+import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.client.ClientContext;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;

@@ -1,5 +1,6 @@
 package io.ukehi.internal.cli.kv;
 
+import io.ukehi.internal.cli.common.Terminal;
 import io.ukehi.client.ClientTimeoutException;
 import io.ukehi.client.QueryRejectedException;
 import io.ukehi.client.UkehiClient;

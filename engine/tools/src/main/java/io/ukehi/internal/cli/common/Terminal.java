@@ -1,10 +1,10 @@
-package io.ukehi.internal.cli.kv;
+package io.ukehi.internal.cli.common;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Prints keys and values. A terminal would obey their control characters, so it gets them escaped. */
-final class Terminal
+/** Prints users' bytes, such as keys and values. A terminal would obey their control characters. */
+public final class Terminal
 {
     /** The launcher sets it. {@link System#console()} cannot tell, because it also depends on standard input. */
     private static final String PROPERTY = "io.ukehi.terminal";
@@ -15,13 +15,13 @@ final class Terminal
     }
 
     /** A file or a pipe gets the bytes as they are. */
-    static void print(final byte[] bytes)
+    public static void print(final byte[] bytes)
     {
         System.out.writeBytes(Boolean.getBoolean(PROPERTY) ? escaped(bytes) : bytes);
     }
 
     /** Keeps tabs and line ends. JSON keeps its meaning, because it has no other control characters of ASCII. */
-    private static byte[] escaped(final byte[] bytes)
+    public static byte[] escaped(final byte[] bytes)
     {
         final String text = new String(bytes, StandardCharsets.UTF_8);
         final boolean isText = Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
