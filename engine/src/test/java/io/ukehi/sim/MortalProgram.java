@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.CommandRejectedException;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.ReplyListener;
@@ -160,6 +161,11 @@ abstract class MortalProgram extends WaitingUser implements ReplyListener
         if (client.stats().accepted() == acceptedBefore)
         {
             onNotApplied(call);
+        }
+        else if (thrown instanceof CommandRejectedException)
+        {
+            // The session may have ended before the request was sent.
+            unsent.remove(call);
         }
         else if (thrown instanceof OutcomeUnknownException)
         {
