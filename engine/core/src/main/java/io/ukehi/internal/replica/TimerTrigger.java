@@ -25,7 +25,7 @@ final class TimerTrigger
     /** Greatest number of timers for one entry. All of them fire in one cycle, which delays everything else. */
     private static final int LIMIT = 512;
 
-    /** Every log takes an entry of this length, whatever the longest command is. */
+    /** A decision may have this length even if ukehi.max.command.length is lower, because the log always allows it. */
     private static final int MIN_DECISION_LENGTH = 256;
 
     /** Pause after the log has refused the entry. */

@@ -36,8 +36,8 @@ class CheckPartsTest
     {
         final CountDownLatch begun = new CountDownLatch(1);
         final CountDownLatch ended = new CountDownLatch(1);
-        final Patience patience = new Patience(observations, () -> 0 == begun.getCount());
-        assertThrows(Patience.GivenUp.class, () -> patience.runUntilStopped(() ->
+        final Waiter waiter = new Waiter(observations, () -> 0 == begun.getCount());
+        assertThrows(Waiter.GivenUp.class, () -> waiter.runUntilStopped(() ->
         {
             try
             {
@@ -56,6 +56,6 @@ class CheckPartsTest
     void shouldLetTheGatewayListenForTheMembersOnlyOnLoopback()
     {
         assertEquals("aeron:udp?endpoint=localhost:0", new Members(
-            observations, null, new Patience(observations, () -> false), "none").clientSettings().responseChannel());
+            observations, null, new Waiter(observations, () -> false), "none").clientSettings().responseChannel());
     }
 }

@@ -229,8 +229,8 @@ class ServiceCheckTest
         final Observations observations = new Observations(settings(Tally.class, 60), scratch);
         for (final Path member : List.of(directory, purged))
         {
-            assertThrows(Patience.GivenUp.class,
-                () -> log(member, 1000).open(observations, new Patience(observations, () -> true), null));
+            assertThrows(Waiter.GivenUp.class,
+                () -> log(member, 1000).open(observations, new Waiter(observations, () -> true), null));
         }
         assertFalse(Files.exists(scratch.resolve("first.backup")));
     }

@@ -24,7 +24,7 @@ final class ClientProgram extends Workload
     private final List<String> command;
     private final Duration phase;
     private Observations observations;
-    private Patience patience;
+    private Waiter waiter;
     private Path output;
     private AdminWatch adminWatch;
     private MarkedProcesses running;
@@ -37,10 +37,10 @@ final class ClientProgram extends Workload
     }
 
     @Override
-    ConsensusModule.Context open(final Observations shared, final Patience waits, final Aeron aeron)
+    ConsensusModule.Context open(final Observations shared, final Waiter waits, final Aeron aeron)
     {
         observations = shared;
-        patience = waits;
+        waiter = waits;
         output = shared.directory.resolve("client-output");
         if (null != ingress.clusterMembers())
         {
@@ -48,7 +48,7 @@ final class ClientProgram extends Workload
             ingress.aeron(aeron);
         }
         adminWatch = new AdminWatch(ingress, shared.findings);
-        patience.addDuty(adminWatch::poll);
+        waiter.addDuty(adminWatch::poll);
         return ingress;
     }
 
@@ -81,7 +81,7 @@ final class ClientProgram extends Workload
         {
             end();
             // Its last messages may still be in the gateway.
-            patience.isMet(phase, hasSent, () -> 0);
+            waiter.isMet(phase, hasSent, () -> 0);
         }
     }
 
@@ -93,7 +93,7 @@ final class ClientProgram extends Workload
     /** Whether a condition holds in time, or the program ends. */
     private boolean isMet(final Duration limit, final BooleanSupplier condition)
     {
-        return patience.isMet(limit, () -> condition.getAsBoolean() || !isAlive(), () -> 0);
+        return waiter.isMet(limit, () -> condition.getAsBoolean() || !isAlive(), () -> 0);
     }
 
     private void report(final String text)

@@ -29,7 +29,7 @@ final class LogReplay extends Workload
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SessionMessageHeaderDecoder message = new SessionMessageHeaderDecoder();
     private Observations observations;
-    private Patience patience;
+    private Waiter waiter;
     private RecordedLog.Reader reader;
     private ReplayedSessions sessions;
     private long total;
@@ -46,24 +46,24 @@ final class LogReplay extends Workload
     }
 
     @Override
-    ConsensusModule.Context open(final Observations shared, final Patience waits, final Aeron aeron)
+    ConsensusModule.Context open(final Observations shared, final Waiter waits, final Aeron aeron)
         throws IOException, InterruptedException
     {
         observations = shared;
-        patience = waits;
+        waiter = waits;
         final RecordedLog log = new RecordedLog(clusterDirectory, archiveDirectory, shared.directory);
         final long from = 0 == log.start || log.hasSeveralServices ? log.start : findFirstState(log);
         survey(log, from, shared.findings);
         reader = log.read(from);
-        sessions = new ReplayedSessions(aeron, patience, shared.principals);
-        patience.addDuty(sessions::poll);
+        sessions = new ReplayedSessions(aeron, waiter, shared.principals);
+        waiter.addDuty(sessions::poll);
         return sessions.gatewaySettings();
     }
 
     /** Returns the position from which to replay a log whose beginning is purged. */
     private long findFirstState(final RecordedLog log) throws IOException, InterruptedException
     {
-        final FirstState first = patience.runUntilStopped(
+        final FirstState first = waiter.runUntilStopped(
             () -> FirstState.importOldest(clusterDirectory, archiveDirectory, log, observations.directory));
         observations.firstState = first;
         observations.findings.add(Verdict.NOT_CHECKED, RecordedLog.class, "the log is purged before position " +
@@ -83,7 +83,7 @@ final class LogReplay extends Workload
         {
             for (DirectBuffer entry = all.next(); null != entry; entry = all.next())
             {
-                patience.checkStop();
+                waiter.checkStop();
                 if (entry.capacity() < MessageHeaderDecoder.ENCODED_LENGTH)
                 {
                     throw all.damaged("a message has no header");
@@ -134,9 +134,9 @@ final class LogReplay extends Workload
             {
                 replay(entry);
             }
-            patience.serve();
+            waiter.serve();
         }
-        patience.isMet(QUIET, () -> observations.messageCount() >= expected, observations::messageCount);
+        waiter.isMet(QUIET, () -> observations.messageCount() >= expected, observations::messageCount);
     }
 
     private void replay(final DirectBuffer entry)

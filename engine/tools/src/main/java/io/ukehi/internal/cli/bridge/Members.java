@@ -45,7 +45,7 @@ final class Members
 
     private final Observations observations;
     private final SnapshotCopies copies;
-    private final Patience patience;
+    private final Waiter waiter;
     private final String aeronDirectoryName;
     private final String addresses;
     private final Map<Integer, UkehiNode> nodes = new ConcurrentHashMap<>();
@@ -57,17 +57,17 @@ final class Members
     Members(
         final Observations observations,
         final SnapshotCopies copies,
-        final Patience patience,
+        final Waiter waiter,
         final String aeronDirectoryName)
     {
         this.observations = observations;
         this.copies = copies;
-        this.patience = patience;
+        this.waiter = waiter;
         this.aeronDirectoryName = aeronDirectoryName;
         final int[] ports = FreePorts.pick(2 * ALL.size());
         addresses = ALL.stream().map(id -> id + "=localhost:" + ports[2 * id - 2] + ":" + ports[2 * id - 1])
             .collect(Collectors.joining(","));
-        patience.addDuty(this::checkRunning);
+        waiter.addDuty(this::checkRunning);
     }
 
     /** By default a client listens at all addresses of the machine. */
@@ -83,7 +83,7 @@ final class Members
         {
             if (null != node.failure())
             {
-                throw patience.giveUp("member " + id + " has stopped: " + node.failure());
+                throw waiter.giveUp("member " + id + " has stopped: " + node.failure());
             }
         });
     }
@@ -91,7 +91,7 @@ final class Members
     /** Gives all members the state in a backup, before their first start. */
     void restore(final Path backup) throws IOException, InterruptedException
     {
-        patience.runUntilStopped(() ->
+        waiter.runUntilStopped(() ->
         {
             final ClusterRestore restore = ClusterRestore.prepare(backup, addresses, 0);
             for (final int id : ALL)
@@ -123,10 +123,10 @@ final class Members
             .stateMachine(bridge);
         final FutureTask<UkehiNode> launch = new FutureTask<>(() -> UkehiNode.launch(context));
         launches.add(launch);
-        patience.run("the start of member " + id, launch);
+        waiter.run("the start of member " + id, launch);
         if (Future.State.FAILED == launch.state())
         {
-            throw patience.giveUp("member " + id + " cannot start: " + launch.exceptionNow());
+            throw waiter.giveUp("member " + id + " cannot start: " + launch.exceptionNow());
         }
         nodes.put(id, launch.resultNow());
     }
@@ -147,13 +147,13 @@ final class Members
     {
         try
         {
-            patience.run("the end of member " + id, nodes.remove(id)::close);
+            waiter.run("the end of member " + id, nodes.remove(id)::close);
         }
         catch (final IllegalStateException ex)
         {
             // A node has its own limit for a callback, which may be shorter than the check's.
             throw observations.calls.reportHanging(LAST_WAIT) ?
-                new Patience.GivenUp() : patience.giveUp("member " + id + " cannot stop: " + ex.getMessage());
+                new Waiter.GivenUp() : waiter.giveUp("member " + id + " cannot stop: " + ex.getMessage());
         }
     }
 
@@ -161,7 +161,7 @@ final class Members
     int leader()
     {
         final int[] found = new int[1];
-        patience.await("a leader", () ->
+        waiter.await("a leader", () ->
         {
             final List<Integer> leaders = nodes.keySet().stream().filter(id -> nodes.get(id).isLeader()).toList();
             found[0] = 1 == leaders.size() ? leaders.getFirst() : 0;
@@ -176,11 +176,11 @@ final class Members
         catchUp();
         for (int i = 0; i < MAX_TRANSFERS; i++)
         {
-            patience.await("member " + id + " to lead", () ->
+            waiter.await("member " + id + " to lead", () ->
             {
                 nodes.values().stream().filter(node -> node.isLeader() && node != nodes.get(id))
                     .forEach(node -> node.transferLeadership(id));
-                return patience.isMet(RETRY_INTERVAL, nodes.get(id)::isLeader, () -> 0);
+                return waiter.isMet(RETRY_INTERVAL, nodes.get(id)::isLeader, () -> 0);
             });
             catchUp();
             // A long snapshot at the beginning of the term may have cost it the leadership.
@@ -189,7 +189,7 @@ final class Members
                 return;
             }
         }
-        throw patience.giveUp(
+        throw waiter.giveUp(
             "member " + id + " has lost the leadership " + MAX_TRANSFERS + " times at the beginning of its term");
     }
 
@@ -198,7 +198,7 @@ final class Members
     {
         final long index = nodes.get(leader()).counter(NodeCounters.Kind.LAST_INDEX);
         final LongSupplier reached = () -> nodes.values().stream().mapToLong(n -> Math.min(index, applied(n))).sum();
-        patience.await("the members to apply the log", () -> reached.getAsLong() == index * nodes.size(), reached);
+        waiter.await("the members to apply the log", () -> reached.getAsLong() == index * nodes.size(), reached);
     }
 
     private static long applied(final UkehiNode node)
@@ -217,7 +217,7 @@ final class Members
     void awaitSnapshot()
     {
         final UkehiNode node = nodes.get(RESTORED);
-        patience.await("the snapshot of member " + RESTORED,
+        waiter.await("the snapshot of member " + RESTORED,
             () -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) > olderSnapshotIndex || observations.hasSnapshotFailed,
             () -> node.counter(NodeCounters.Kind.SNAPSHOT_TAKEN_BYTES));
     }

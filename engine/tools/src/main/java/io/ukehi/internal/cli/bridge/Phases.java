@@ -21,7 +21,7 @@ final class Phases
     int endedCount;
 
     private final Observations observations;
-    private final Patience patience;
+    private final Waiter waiter;
     private final Members members;
     private final SnapshotCopies copies;
     private final Workload workload;
@@ -30,14 +30,14 @@ final class Phases
 
     Phases(
         final Observations observations,
-        final Patience patience,
+        final Waiter waiter,
         final Members members,
         final SnapshotCopies copies,
         final Workload workload,
         final Consumer<String> progress)
     {
         this.observations = observations;
-        this.patience = patience;
+        this.waiter = waiter;
         this.members = members;
         this.copies = copies;
         this.workload = workload;
@@ -131,7 +131,7 @@ final class Phases
         gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
             Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
             members.clientSettings(), workload.leaderChanges());
-        patience.await("the gateway to reach the members", gateway::isAttached);
+        waiter.await("the gateway to reach the members", gateway::isAttached);
     }
 
     void closeGateway()

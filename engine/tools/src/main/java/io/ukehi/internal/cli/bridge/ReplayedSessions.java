@@ -32,7 +32,7 @@ final class ReplayedSessions
     int reopenedCount;
 
     private final Aeron aeron;
-    private final Patience patience;
+    private final Waiter waiter;
     private final Map<Long, byte[]> principals;
     private final Map<Long, AeronCluster> clients = new HashMap<>();
     /** The recorded ids of the sessions that have lasted since their replayed opening. */
@@ -41,11 +41,11 @@ final class ReplayedSessions
     private volatile byte[] principal = NO_BYTES;
 
     /** @param principals those of the open sessions, by their recorded ids. This object keeps the map up to date. */
-    ReplayedSessions(final Aeron aeron, final Patience patience, final Map<Long, byte[]> principals)
+    ReplayedSessions(final Aeron aeron, final Waiter waiter, final Map<Long, byte[]> principals)
     {
         this.principals = principals;
         this.aeron = aeron;
-        this.patience = patience;
+        this.waiter = waiter;
     }
 
     ConsensusModule.Context gatewaySettings()
@@ -84,24 +84,24 @@ final class ReplayedSessions
             .messageTimeoutNs(SESSION_TIMEOUT_NS).newLeaderTimeoutNs(SESSION_TIMEOUT_NS)
             .egressListener((session, time, buffer, offset, length, header) -> {})))
         {
-            patience.await("a session", () -> null != clients.computeIfAbsent(id, ignore -> connect.poll()));
+            waiter.await("a session", () -> null != clients.computeIfAbsent(id, ignore -> connect.poll()));
             return clients.get(id);
         }
         catch (final AeronException ex)
         {
-            throw patience.giveUp("the recorded session " + id + " cannot be opened: " + ex.getMessage());
+            throw waiter.giveUp("the recorded session " + id + " cannot be opened: " + ex.getMessage());
         }
     }
 
     void send(final long id, final DirectBuffer buffer, final int offset, final int length)
     {
-        patience.await("the gateway to take a message", () ->
+        waiter.await("the gateway to take a message", () ->
         {
             final AeronCluster known = clients.get(id);
             final AeronCluster client = null == known || known.isClosed() ? reopen(id) : known;
             if (length + AeronCluster.SESSION_HEADER_LENGTH > client.ingressPublication().maxMessageLength())
             {
-                throw patience.giveUp("the log has a message of " + length + " bytes, which is longer than the " +
+                throw waiter.giveUp("the log has a message of " + length + " bytes, which is longer than the " +
                     "default of ukehi.max.command.length");
             }
             return client.offer(buffer, offset, length) > 0;

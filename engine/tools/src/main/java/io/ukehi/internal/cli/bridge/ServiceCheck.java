@@ -25,7 +25,7 @@ public final class ServiceCheck
 
     private final Observations observations;
     private final Findings findings;
-    private final Patience patience;
+    private final Waiter waiter;
     private int phaseCount;
     private List<SnapshotCopies.Copy> snapshots = List.of();
     private String snapshotMethod;
@@ -34,7 +34,7 @@ public final class ServiceCheck
     {
         this.observations = observations;
         findings = observations.findings;
-        patience = new Patience(observations, isStopAsked);
+        waiter = new Waiter(observations, isStopAsked);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class ServiceCheck
         final Class<?> type = classes.constructor().getDeclaringClass();
         try
         {
-            patience.run("the service's constructor", () -> observations.calls.call(
+            waiter.run("the service's constructor", () -> observations.calls.call(
                 "the constructor", "a first trial", classes, () -> tryFactory(classes, type)));
             return true;
         }
@@ -125,13 +125,13 @@ public final class ServiceCheck
             final Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis()).errorHandler(errors));
             final SnapshotCopies copies = new SnapshotCopies(aeron, observations.calls);
-            final Members members = new Members(observations, copies, patience, driver.aeronDirectoryName());
-            final Phases phases = new Phases(observations, patience, members, copies, workload, progress);
+            final Members members = new Members(observations, copies, waiter, driver.aeronDirectoryName());
+            final Phases phases = new Phases(observations, waiter, members, copies, workload, progress);
             try
             {
-                phases.run(workload.open(observations, patience, aeron));
+                phases.run(workload.open(observations, waiter, aeron));
             }
-            catch (final Patience.GivenUp ignore)
+            catch (final Waiter.GivenUp ignore)
             {
                 // What was seen until now is still worth comparing.
             }
@@ -173,10 +173,10 @@ public final class ServiceCheck
     {
         try
         {
-            traces.compare(starts, patience);
+            traces.compare(starts, waiter);
             return SnapshotComparison.compare(snapshots, snapshotMethod, findings);
         }
-        catch (final Patience.GivenUp ignore)
+        catch (final Waiter.GivenUp ignore)
         {
             // The findings have it.
             return 0;

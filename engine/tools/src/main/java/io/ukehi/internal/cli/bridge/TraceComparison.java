@@ -31,8 +31,8 @@ final class TraceComparison
         return hasSetTimer;
     }
 
-    /** @throws Patience.GivenUp at a stop, because long traces take longer than the process waits. */
-    void compare(final List<Start> starts, final Patience patience) throws IOException
+    /** @throws Waiter.GivenUp at a stop, because long traces take longer than the process waits. */
+    void compare(final List<Start> starts, final Waiter waiter) throws IOException
     {
         final List<Trace.Reader> readers = new ArrayList<>();
         try
@@ -45,7 +45,7 @@ final class TraceComparison
             }
             while (Stream.of(heads).anyMatch(Objects::nonNull))
             {
-                patience.checkStop();
+                waiter.checkStop();
                 final long position =
                     Stream.of(heads).filter(Objects::nonNull).mapToLong(Event::position).min().orElseThrow();
                 final List<Seen> all = new ArrayList<>();

@@ -30,7 +30,7 @@ public abstract class Workload
     }
 
     /** Prepares the work, and returns the settings of the gateway. */
-    abstract ConsensusModule.Context open(Observations observations, Patience patience, Aeron aeron)
+    abstract ConsensusModule.Context open(Observations observations, Waiter waiter, Aeron aeron)
         throws IOException, InterruptedException;
 
     /** What the gateway tells its clients. */

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 import org.agrona.LangUtil;
 
 /** Does all the waiting of a check, so that each wait has a limit, and the clients are served meanwhile. */
-final class Patience
+final class Waiter
 {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Duration LAST_WAIT = Duration.ofSeconds(3);
@@ -30,7 +30,7 @@ final class Patience
     private final Duration timeout;
     private final List<Runnable> duties = new ArrayList<>();
 
-    Patience(final Observations observations, final BooleanSupplier isStopAsked)
+    Waiter(final Observations observations, final BooleanSupplier isStopAsked)
     {
         this.observations = observations;
         this.isStopAsked = isStopAsked;
