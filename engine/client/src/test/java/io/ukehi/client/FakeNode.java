@@ -1,5 +1,7 @@
 package io.ukehi.client;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
@@ -13,6 +15,7 @@ import io.ukehi.codecs.client.CloseDecoder;
 import io.ukehi.codecs.client.CloseEncoder;
 import io.ukehi.codecs.client.CommandDecoder;
 import io.ukehi.codecs.client.CommandRecordDecoder;
+import io.ukehi.codecs.client.ConfirmDecoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.ConnectDecoder;
 import io.ukehi.codecs.client.ConnectReplyEncoder;
@@ -49,7 +52,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The client's side of a node, told by a test what to answer. Serves one client at a time and does something only when
- * it is stepped. Like a released version, it takes no messages in parts.
+ * it is stepped. Like a released version, it reads no messages in parts.
  */
 public final class FakeNode implements AutoCloseable
 {
@@ -106,6 +109,11 @@ public final class FakeNode implements AutoCloseable
     public int endpointCount;
     /** Whether it speaks as a node of version 1 does. */
     public boolean isOld;
+    /**
+     * Whether it tells clients that it takes messages in parts, so that they keep their first stream. Otherwise a
+     * client moves to a longer stream at some time after it has connected, and that stream has no room at first.
+     */
+    boolean saysItTakesParts;
     public int maxCommandLength = 1024 * 1024;
     /** How it answers the question for a session; null for not at all. */
     public ConnectCode sessionCode = ConnectCode.OK;
@@ -342,6 +350,7 @@ public final class FakeNode implements AutoCloseable
             case SubscribeDecoder.TEMPLATE_ID ->
                 onSubscribe(new SubscribeDecoder().wrapAndApplyHeader(message, offset, header));
             case CloseDecoder.TEMPLATE_ID -> closeCount++;
+            case ConfirmDecoder.TEMPLATE_ID -> assertTrue(saysItTakesParts, "an older member gets no Confirm");
             default -> throw new AssertionError("a client does not send " + header.templateId());
         }
     }
@@ -389,7 +398,8 @@ public final class FakeNode implements AutoCloseable
         connectReply.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .groupId(groupId).clusterId(clusterId).clientId(clientId).correlationId(connectId)
             .term(term).nodeId(answeredId).leaderId(leaderId).maxCommandLength(maxCommandLength).code(connectCode)
-            .identity(identity).groupCount(1).foreignMembers(foreignMembers).takesParts((short)0);
+            .identity(identity).groupCount(1).foreignMembers(foreignMembers)
+            .takesParts((short)(saysItTakesParts ? 1 : 0));
         send(ofItsVersion(connectReply.limit(), ConnectReplyEncoder.identityEncodingOffset()));
     }
 

@@ -99,6 +99,7 @@ class UkehiClientTest extends FakeClusterTest
     @Test
     void shouldSendWhatWasOfferedTogetherInOneMessage()
     {
+        cluster.node(2).saysItTakesParts = true;
         final UkehiClient client = cluster.connect(cluster.context());
         final int count = 8;
         for (int i = 0; i < count; i++)
@@ -115,6 +116,7 @@ class UkehiClientTest extends FakeClusterTest
     @Test
     void shouldSendByItselfWhatFillsAMessage()
     {
+        cluster.node(2).saysItTakesParts = true;
         final UkehiClient client = cluster.connect(cluster.context());
         final UnsafeBuffer command = new UnsafeBuffer(new byte[500]);
         for (int i = 0; i < 10; i++)
