@@ -61,6 +61,7 @@ class UkehiClientQueryTest
     void shouldLimitAnswersThatWaitForAPollUntilItIsClosed()
     {
         client.close();
+        cluster.node(2).saysItTakesParts = true;
         client = cluster.connect(cluster.context().maxOutstanding(2));
         for (int i = 0; i < 2; i++)
         {

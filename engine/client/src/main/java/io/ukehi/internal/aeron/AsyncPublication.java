@@ -1,6 +1,7 @@
 package io.ukehi.internal.aeron;
 
 import io.aeron.Aeron;
+import io.aeron.AeronCounters;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
@@ -15,6 +16,7 @@ import io.ukehi.internal.connection.Outlet;
 import io.ukehi.internal.connection.TermLengths;
 import org.agrona.DirectBuffer;
 import org.agrona.SystemUtil;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
  * A publication that is opened without waiting: the driver needs many cycles for it, and may refuse. A publication that
@@ -153,8 +155,21 @@ public final class AsyncPublication implements Outlet
         {
             return true;
         }
-        isLost = publication.isClosed();
+        isLost = publication.isClosed() || hasLostItsSocket();
         return false;
+    }
+
+    /**
+     * The driver of Aeron 1.51 gives a new publication the socket of the last one to the same address, even while it is
+     * closing that socket. Such a publication never connects. Only the freed counter of its channel shows that.
+     */
+    private boolean hasLostItsSocket()
+    {
+        final int id = publication.channelStatusId();
+        final CountersReader counters = aeron.countersReader();
+        return ChannelEndpointStatus.NO_ID_ALLOCATED != id &&
+            (CountersReader.RECORD_ALLOCATED != counters.getCounterState(id) ||
+            AeronCounters.DRIVER_SEND_CHANNEL_STATUS_TYPE_ID != counters.getCounterTypeId(id));
     }
 
     /** Whether it takes a message now. Aeron takes one of any length as long as its window has a byte left. */

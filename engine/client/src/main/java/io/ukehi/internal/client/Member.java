@@ -191,6 +191,7 @@ public final class Member implements AutoCloseable
         }
         if (!successor.isReady() && successor.isLost())
         {
+            successor.close();
             successor = null;
             retryAtNs = nowNs + RETRY_NS;
         }
