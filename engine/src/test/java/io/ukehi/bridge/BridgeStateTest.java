@@ -45,16 +45,11 @@ class BridgeStateTest
         {
             state.onTimerSet(-state.position);
         }
-        state.termIndex = 12;
-        state.addGateway(5, new BridgeState.Gateway(0, "group"));
-        state.tellingGateways.add(5);
         state.pieceLength = state.piece.putStringWithoutLengthAscii(0, "begun");
 
         final BridgeState loaded = loadedInto(new BridgeState());
         assertEquals(List.of(1L, 2999L, -1L),
             List.of(loaded.timerSetAt(-1), loaded.timerSetAt(-2999), loaded.timerSetAt(7)));
-        assertEquals(12, loaded.termIndex);
-        assertEquals(state.tellingGateways, loaded.tellingGateways);
         assertEquals("begun", loaded.piece.getStringWithoutLengthAscii(0, loaded.pieceLength));
     }
 

@@ -420,13 +420,33 @@ class ClusterGatewayTest
         cluster.gateway(cluster.gatewayContext(0));
         final Client client = cluster.connect(cluster.toGateway());
         echo(client, "echo 1");
-        client.isPolled = false;
-        cluster.nodes[cluster.awaitLeader()].close();
-        client.send("echo during");
-        client.isPolled = true;
-        cluster.await(() -> client.received.contains("new leader 0"));
-        echo(client, "echo 2");
-        assertFalse(client.received.contains("echo during"), client.received::toString);
+        client.received.clear();
+        final int oldLeader = cluster.awaitLeader();
+        final List<String> sent = new ArrayList<>();
+        cluster.await(() ->
+        {
+            final boolean hasNews = client.received.contains("new leader 0");
+            for (int i = 0; i < 10 && !hasNews; i++)
+            {
+                final String message = "echo " + sent.size();
+                if (client.cluster.offer(ScriptedService.ascii(message), 0, message.length()) > 0)
+                {
+                    sent.add(message);
+                }
+            }
+            if (!client.received.isEmpty() && cluster.nodes[oldLeader].isLeader())
+            {
+                cluster.nodes[oldLeader].transferLeadership(oldLeader % 3 + 1);
+            }
+            return hasNews;
+        });
+        echo(client, "echo last");
+
+        final int runCount = client.received.indexOf("new leader 0");
+        assertEquals(sent.subList(0, runCount), client.received.subList(0, runCount));
+        assertEquals(List.of("new leader 0", "echo last"),
+            client.received.stream().skip(runCount).distinct().toList());
+        assertEquals(runCount + 2, cluster.services[cluster.awaitLeader()].messageCount, "each one was answered");
     }
 
     @Tag("long")
@@ -454,7 +474,7 @@ class ClusterGatewayTest
     {
         start(1, context -> context);
         final UkehiClient client = cluster.closedLater(UkehiClient.connect(cluster.clientContext()));
-        final ClusterLink link = new ClusterLink(client, new BridgeState.Gateway(0, "group"), true,
+        final ClusterLink link = new ClusterLink(client, new BridgeState.Gateway(0, "group"),
             (ClusterLink.Listener)Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[]{ClusterLink.Listener.class}, (proxy, method, arguments) -> null));
         cluster.await(() -> link.poll() >= 0 && link.isUsable());

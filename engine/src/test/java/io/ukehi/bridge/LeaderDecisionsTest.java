@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What a service can tell from Aeron Cluster only across leaders and restarts. */
@@ -89,6 +91,29 @@ class LeaderDecisionsTest
         cluster.connect(cluster.toGateway()).send("timer 2 301");
         Collections.addAll(expected, "close 1 TIMEOUT", "open 2", "timer 2");
         awaitEvents(1, expected.toArray(String[]::new));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldRunNoCommandBeforeARestartOfAllMembersHasEndedTheSessions()
+    {
+        final Client client = start(3, 3, context -> context);
+        client.send("timer 7 1");
+        IntStream.rangeClosed(1, 3).forEach(id -> awaitEvents(id, "open 1", "timer 7"));
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.nodes[id].close());
+        client.send("echo meanwhile");
+
+        Arrays.fill(cluster.services, null);
+        cluster.start(context -> context);
+        // The program's own commands reach a new leader sooner than the gateway's.
+        cluster.await(() ->
+        {
+            IntStream.rangeClosed(1, 3).forEach(id -> cluster.nodes[id].submit("early".getBytes()));
+            return client.cluster.isClosed();
+        });
+        final List<String> events = List.copyOf(cluster.services[cluster.awaitLeader()].events);
+        assertEquals(List.of("open 1", "timer 7", "close 1 TIMEOUT"), events.stream().limit(3).toList());
+        assertFalse(client.received.contains("echo meanwhile"));
     }
 
     @Tag("long")

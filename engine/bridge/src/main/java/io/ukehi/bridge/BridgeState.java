@@ -34,9 +34,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   only in version 2:
  *   7 stamped   stamp (8) | bytes: in place of 4
  *   8 closing   id (8) of a session that the service has asked to close
- *   9 term      index of its first entry (8) | the gateways that tell of new leaders (8 each)
- *  10 set at    id | position (8 each) of timers that were set since the last decision
- *  11 piece     the beginning of a long message of the service to itself
+ *   9 set at    id | position (8 each) of timers that were set since the last decision
+ *  10 piece     the beginning of a long message of the service to itself
  * </pre>
  * Groups, channels and principals have their length (4) before them. The version is 2 once the cluster has applied
  * one of the {@link LeaderDecisions}, and 1 before, so that members of release 0.3.0 can read it. Version 3 is the
@@ -53,9 +52,8 @@ final class BridgeState
     private static final int TIMER = 5;
     private static final int STAMPED = 7;
     private static final int CLOSING = 8;
-    private static final int TERM = 9;
-    private static final int SET_AT = 10;
-    private static final int PIECE = 11;
+    private static final int SET_AT = 9;
+    private static final int PIECE = 10;
     private static final int FIRST_VERSION = 1;
     private static final int DECIDED_VERSION = 2;
     private static final int IMPORT_VERSION = 3;
@@ -76,10 +74,6 @@ final class BridgeState
     boolean isDecided;
     /** Whether nothing but new terms has followed an import. A closing then waits, as the leader may yet decide. */
     boolean isImport;
-    /** Of the present term's first entry; 0 if the leader did not decide then. */
-    long termIndex;
-    /** Those that tell their clients of each new leader, by their sessions in Ukehi. */
-    final LongHashSet tellingGateways = new LongHashSet();
     final OwnMessages ownMessages = new OwnMessages();
     /** What the leader's decisions have brought so far of a message that is longer than an entry. */
     final ExpandableArrayBuffer piece = new ExpandableArrayBuffer();
@@ -162,7 +156,6 @@ final class BridgeState
     void removeGateway(final long owner)
     {
         gatewayIds.remove(owner);
-        tellingGateways.remove(owner);
         gateways.remove(owner);
     }
 
@@ -208,8 +201,6 @@ final class BridgeState
         ofClients.clear();
         gateways.clear();
         gatewayIds.clear();
-        tellingGateways.clear();
-        termIndex = 0;
         pieceLength = 0;
         ownMessages.clear();
         closing.clear();
@@ -265,8 +256,6 @@ final class BridgeState
 
     private void addDecided(final List<ByteBuffer> records)
     {
-        records.add(record(TERM, Long.BYTES * tellingGateways.size()).putLong(termIndex));
-        gateways.keySet().stream().filter(tellingGateways::contains).forEach(records.getLast()::putLong);
         final long[] ids = timerPositions.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
         for (int i = 0; i < ids.length; i++)
         {
@@ -320,14 +309,6 @@ final class BridgeState
             case MESSAGE -> ownMessages.add(0, buffer, offset + Integer.BYTES, length - Integer.BYTES);
             case STAMPED -> ownMessages.add(in.getLong(), buffer, offset + in.position(), in.remaining());
             case CLOSING -> close(session(in.getLong()));
-            case TERM ->
-            {
-                termIndex = in.getLong();
-                while (in.hasRemaining())
-                {
-                    tellingGateways.add(in.getLong());
-                }
-            }
             case SET_AT ->
             {
                 while (in.hasRemaining())

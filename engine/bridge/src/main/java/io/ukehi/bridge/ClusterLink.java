@@ -26,6 +26,7 @@ final class ClusterLink implements PushListener
 {
     private static final int ECHO_LENGTH = 256 * 1024;
     private static final int MAX_MISSING_ECHOES = 4;
+    private static final long NO_ECHO = Long.MAX_VALUE;
 
     /** What the bridge says. */
     interface Listener
@@ -35,6 +36,9 @@ final class ClusterLink implements PushListener
 
         /** @param isAfterGreeting whether the gateway was away, so that another one may have taken the rest over. */
         void onListEnd(boolean isAfterGreeting);
+
+        /** All commands from before {@link #settle()} have run, and the messages that they caused have arrived. */
+        void onSettled();
 
         /** @param index of the entry, which serves as the session's term. */
         void onOpened(SessionOpenEventDecoder event, long index);
@@ -62,10 +66,11 @@ final class ClusterLink implements PushListener
     private final SessionOpenEventDecoder open = new SessionOpenEventDecoder();
     private final SessionCloseEventDecoder close = new SessionCloseEventDecoder();
     private final SessionKeepAliveDecoder echo = new SessionKeepAliveDecoder();
-    private final boolean isTellingLeaders;
     private boolean isAttached;
-    /** It is repeated to each leader, because a cluster ignores it while a member is of release 0.3.0. */
-    private boolean isTellingDue;
+    /** Whether the link must ask for an echo because of {@link #settle()}. */
+    private boolean isSettlingDue;
+    /** The number of that echo; {@link #NO_ECHO} unless the link waits for it. */
+    private long settlingEcho = NO_ECHO;
     /** The leader's term when the last list of sessions came. */
     private long listedTerm;
     private long sessionId;
@@ -80,13 +85,8 @@ final class ClusterLink implements PushListener
     private long askedEchoes;
     private long receivedEchoes;
 
-    ClusterLink(
-        final UkehiClient client,
-        final BridgeState.Gateway identity,
-        final boolean isTellingLeaders,
-        final Listener listener)
+    ClusterLink(final UkehiClient client, final BridgeState.Gateway identity, final Listener listener)
     {
-        this.isTellingLeaders = isTellingLeaders;
         this.client = client;
         this.listener = listener;
         greeting = GatewayProtocol.greeting(identity);
@@ -127,12 +127,20 @@ final class ClusterLink implements PushListener
                 return 1;
             }
         }
+        if (isSettlingDue && askForEcho())
+        {
+            isSettlingDue = false;
+            settlingEcho = askedEchoes;
+            return workCount + 1;
+        }
         return workCount;
     }
 
     private void detach()
     {
         isAttached = false;
+        isSettlingDue = false;
+        settlingEcho = NO_ECHO;
         greetingId = 0;
         greetingIndex = 0;
         listIndex = 0;
@@ -162,12 +170,7 @@ final class ClusterLink implements PushListener
     /** Each of these returns false if the link cannot take the command now. */
     boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (isAttached && isTellingDue)
-        {
-            isTellingDue = client.offer(echoes.buffer, 0, echoes.echo(GatewayProtocol.TELLS_LEADERS)) < 0;
-        }
-        if (!isAttached || isTellingDue || unechoedLength >= ECHO_LENGTH && !askForEcho() ||
-            client.offer(buffer, offset, length) < 0)
+        if (!isAttached || unechoedLength >= ECHO_LENGTH && !askForEcho() || client.offer(buffer, offset, length) < 0)
         {
             return false;
         }
@@ -183,6 +186,12 @@ final class ClusterLink implements PushListener
     boolean close(final long id, final CloseReason reason)
     {
         return offer(out.buffer, 0, out.close(id, reason));
+    }
+
+    /** Asks for {@link Listener#onSettled()}. A greeting or a new list of sessions cancels that. */
+    void settle()
+    {
+        isSettlingDue = true;
     }
 
     private boolean askForEcho()
@@ -219,14 +228,20 @@ final class ClusterLink implements PushListener
     {
         listIndex = GatewayProtocol.LIST_END == number ? index : listIndex;
         receivedEchoes = Math.max(receivedEchoes, number);
-        isTellingDue |= isTellingLeaders && GatewayProtocol.TELL_AGAIN == number;
-        if (GatewayProtocol.ATTACHED == number && 0 != greetingId)
+        if (number >= settlingEcho)
+        {
+            settlingEcho = NO_ECHO;
+            listener.onSettled();
+        }
+        else if (GatewayProtocol.ATTACHED == number && 0 != greetingId)
         {
             onListEnd(true);
             isAttached = true;
         }
         else if (GatewayProtocol.LIST_BEGIN == number && isAttached)
         {
+            settlingEcho = NO_ECHO;
+            isSettlingDue = false;
             listener.onListBegin();
         }
         else if (GatewayProtocol.LIST_END == number && isAttached)
@@ -239,7 +254,6 @@ final class ClusterLink implements PushListener
     private void onListEnd(final boolean isAfterGreeting)
     {
         listedTerm = client.term();
-        isTellingDue = isTellingLeaders;
         listener.onListEnd(isAfterGreeting);
     }
 

@@ -71,7 +71,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     {
         this.isTellingLeaders = isTellingLeaders;
         this.parts = parts;
-        link = new ClusterLink(parts.client, parts.identity(), isTellingLeaders, this);
+        link = new ClusterLink(parts.client, parts.identity(), this);
         memberId = parts.settings.clusterMemberId();
         timeoutNs = parts.settings.sessionTimeoutNs();
     }
@@ -195,6 +195,12 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             message.wrapAndApplyHeader(in, 0, header).clusterSessionId(), message.leadershipTermId());
         if (null == session)
         {
+            return true;
+        }
+        if (session.isFenced)
+        {
+            // The client sends again what is unanswered when it hears of the leader, so this must not run later.
+            session.activeNs = nowNs;
             return true;
         }
         if (in.capacity() > parts.client.maxCommandLength())
@@ -435,6 +441,10 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
                 onClosed(session.id, CloseReason.SERVICE_ACTION);
             }
         }
+        if (sessions.stream().anyMatch(GatewaySession::isChangingTerm))
+        {
+            link.settle();
+        }
     }
 
     private static boolean isInCluster(final GatewaySession session)
@@ -476,25 +486,37 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else if (isTakenOver && State.OPEN == session.state)
         {
-            session.begin(index, nowNs);
-            session.imageId = GatewaySession.NO_IMAGE;
-            session.sendNewLeader();
+            session.tellOfLeader(index, nowNs);
         }
         else if (GatewayProtocol.LISTED == event.correlationId() && State.OPEN == session.state)
         {
-            if (isTellingLeaders && index > session.term)
-            {
-                // The client closes its publication, and makes another.
-                session.term = index;
-                session.imageId = GatewaySession.NO_IMAGE;
-                session.activeNs = nowNs;
-                session.sendNewLeader();
-            }
+            session.nextTerm = isTellingLeaders ? Math.max(index, session.nextTerm) : session.nextTerm;
         }
         else if (isTakenOver)
         {
             // The request to close it may be lost.
             session.isCloseAsked = false;
+        }
+    }
+
+    /**
+     * Clients hear of a new leader after two round trips. During the first, the messages that have waited for a leader
+     * go on. During the second, the last of them run, so that none runs after the news.
+     */
+    @Override
+    public void onSettled()
+    {
+        for (final GatewaySession session : sessions)
+        {
+            if (session.isChangingTerm() && session.isFenced)
+            {
+                session.tellOfLeader(session.nextTerm, nowNs);
+            }
+            else if (session.isChangingTerm())
+            {
+                session.isFenced = true;
+                link.settle();
+            }
         }
     }
 

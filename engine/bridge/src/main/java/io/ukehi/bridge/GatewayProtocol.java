@@ -25,10 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   SessionCloseEvent      close a session                        it is closed
  *   SessionKeepAlive       send this number back                  here it is. -1 ends the answer to a greeting; -2
  *                                                                 and -3 begin and end a list of your sessions
- *                          -4: I tell my clients of new leaders   -5: say -4 again if it holds
  * </pre>
- * Each new leader sends that list. If the service sends only as leader, the change may have hidden an event. After
- * -4, the bridge drops a client's message whose term is below the index of the present leader's first entry.
+ * Each new leader sends that list. If the service sends only as leader, the change may have hidden an event.
  * <p>
  * A greeting is the magic (16), the gateway's member id (4, little-endian) and the name of its group in UTF-8. The
  * magic ends with the version of this protocol, which is 1. One thread uses an encoder.
@@ -42,8 +40,6 @@ final class GatewayProtocol
     static final long ATTACHED = -1;
     static final long LIST_BEGIN = -2;
     static final long LIST_END = -3;
-    static final long TELLS_LEADERS = -4;
-    static final long TELL_AGAIN = -5;
 
     /** The group of a gateway that takes clients only by IPC begins with this. */
     static final String IPC_GROUP = "ipc ";

@@ -57,6 +57,10 @@ final class GatewaySession implements SessionProxy
     long id;
     /** Rises when a gateway takes the session over, or tells of a new leader. Messages with another are dropped. */
     long term;
+    /** The term that the client gets with its next news of a leader. */
+    long nextTerm;
+    /** Whether the gateway drops the client's messages until that news. */
+    boolean isFenced;
     long correlationId;
     byte[] principal;
     /** When the client last sent or read something; or since when it connects, or has ended. */
@@ -112,7 +116,15 @@ final class GatewaySession implements SessionProxy
     {
         state = State.OPEN;
         term = newTerm;
+        nextTerm = newTerm;
+        isFenced = false;
         activeNs = nowNs;
+    }
+
+    /** Whether there is a new leader of which the client is going to hear. */
+    boolean isChangingTerm()
+    {
+        return State.OPEN == state && nextTerm > term;
     }
 
     /** Whether the client is far behind, but reads fast enough that the gateway waits for it. */
@@ -205,8 +217,11 @@ final class GatewaySession implements SessionProxy
         send(event, 0, length);
     }
 
-    void sendNewLeader()
+    void tellOfLeader(final long newTerm, final long nowNs)
     {
+        begin(newTerm, nowNs);
+        // The client closes its publication, and makes another.
+        imageId = NO_IMAGE;
         hasGap = false;
         send(event, 0, new NewLeaderEventEncoder().wrapAndApplyHeader(event, 0, new MessageHeaderEncoder())
             .leadershipTermId(term).clusterSessionId(id).leaderMemberId(parts.settings.clusterMemberId())

@@ -91,11 +91,16 @@ final class LeaderDecisions implements Decider
         {
             outlived.clear();
         }
-        else if (host.isLeading() && !hasLed && isWanted && !isKeepingSessions)
+        else if (host.isLeading() && wouldEndSessions())
         {
             outlived.addAll(state.sessions.reversed());
         }
         hasLed |= host.isLeading();
+    }
+
+    private boolean wouldEndSessions()
+    {
+        return !hasLed && isWanted && !isKeepingSessions && !engine.hasFollowed();
     }
 
     /** The service gets a command or a timer, or a snapshot that may contain some. */
@@ -131,6 +136,13 @@ final class LeaderDecisions implements Decider
     public boolean isDue()
     {
         return !state.isDecided || !state.closing.isEmpty() || !outlived.isEmpty();
+    }
+
+    /** A service that has started from a snapshot may not know the sessions that are going to end. */
+    @Override
+    public boolean precedesCommands(final boolean isTermApplied)
+    {
+        return isTermApplied ? !outlived.isEmpty() : wouldEndSessions();
     }
 
     @Override
@@ -222,10 +234,6 @@ final class LeaderDecisions implements Decider
         {
             host.onError(new ClusterException("decideOnEveryMember() has no effect, because a leader without it has " +
                 "begun to decide for this cluster: remove the call"));
-        }
-        if (!state.isDecided)
-        {
-            sessions.onFirstDecision();
         }
         state.isDecided = true;
         state.isImport = false;

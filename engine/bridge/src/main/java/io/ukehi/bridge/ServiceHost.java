@@ -245,8 +245,6 @@ final class ServiceHost implements Cluster, IdleStrategy, Outgoing.Target, AutoC
         // The service starts before the term that it may lead.
         service();
         state.term = entry.term();
-        // A snapshot of version 1 does not have it, and members that loaded one must have the same as the others.
-        state.termIndex = state.isDecided ? entry.index() : 0;
         state.pieceLength = 0;
         state.appVersion = Math.max(state.appVersion, entry.rulesVersion());
         onEntry(entry.clusterTimeNs());

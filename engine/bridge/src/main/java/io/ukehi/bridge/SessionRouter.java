@@ -194,12 +194,7 @@ final class SessionRouter
 
     private void onEcho(final long owner)
     {
-        final long number = echo.wrapAndApplyHeader(command, 0, header).clusterSessionId();
-        if (GatewayProtocol.TELLS_LEADERS == number && state.isDecided)
-        {
-            state.tellingGateways.add(owner);
-        }
-        push(owner, out.echo(number));
+        push(owner, out.echo(echo.wrapAndApplyHeader(command, 0, header).clusterSessionId()));
     }
 
     private void onMessage(final long owner)
@@ -207,10 +202,7 @@ final class SessionRouter
         final long id = message.wrapAndApplyHeader(command, 0, header).clusterSessionId();
         command.checkLimit(HEADER);
         final BridgeSession session = state.session(id);
-        // A client that hears of a new leader sends again what was not answered, so that must not run later too.
-        final boolean isOutdated =
-            message.leadershipTermId() < state.termIndex && state.tellingGateways.contains(owner);
-        if (null != session && owner == session.owner && !isOutdated)
+        if (null != session && owner == session.owner)
         {
             host.onMessage(session, command, HEADER, command.capacity() - HEADER);
         }
@@ -270,12 +262,6 @@ final class SessionRouter
             session.deadlineNs = state.timeNs + UNTOLD_NS;
             untold.add(session);
         }
-    }
-
-    /** A gateway's word that it tells of new leaders counts only from the first decision on. */
-    void onFirstDecision()
-    {
-        state.gateways.keySet().forEach(owner -> push(owner, out.echo(GatewayProtocol.TELL_AGAIN)));
     }
 
     void onEngineSessionClosed(final long owner, final SessionEnd reason)

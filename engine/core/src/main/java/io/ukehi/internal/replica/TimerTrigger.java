@@ -82,18 +82,25 @@ final class TimerTrigger
 
     /**
      * Appends a command, as {@link Raft#propose} does. A command must not overtake the cluster's first decision,
-     * because before that entry each member acts on its own state machine's calls.
+     * because before that entry each member acts on its own state machine's calls. Nor may it overtake one that
+     * the {@link Decider} wants first.
      */
     long proposeCommand(final int type, final DirectBuffer payload, final int offset, final int length)
     {
         final Decider decider = applier.services().decider();
-        if (null != decider && !decider.isInForce() && decider.isWanted() && Role.LEADER == raft.role() &&
-            (applier.appliedTerm() != raft.term() || isDeciding()))
+        if (null != decider && Role.LEADER == raft.role() && mustDecideFirst(decider))
         {
             raft.wantEntry();
             return Refusal.STORAGE_FULL.is(refusal) ? refusal : Refusal.BACK_PRESSURED.code;
         }
         return raft.propose(type, payload, offset, length);
+    }
+
+    private boolean mustDecideFirst(final Decider decider)
+    {
+        final boolean isTermApplied = applier.appliedTerm() == raft.term();
+        return decider.isInForce() ?
+            decider.precedesCommands(isTermApplied) : decider.isWanted() && (!isTermApplied || isDeciding());
     }
 
     /** Time until this node should append the next entry, in nanoseconds; {@link Timers#NEVER} if it is unknown. */

@@ -29,6 +29,13 @@ public interface Decider
     boolean isDue();
 
     /**
+     * Whether this leader must decide before it takes a command.
+     *
+     * @param isTermApplied whether it has applied the first entry of its term.
+     */
+    boolean precedesCommands(boolean isTermApplied);
+
+    /**
      * Writes the next decision from offset 0 on, and returns its length. It changes nothing, because the entry may
      * never be committed.
      *
