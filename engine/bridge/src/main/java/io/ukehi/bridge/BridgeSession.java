@@ -88,9 +88,9 @@ final class BridgeSession implements ClientSession, Outgoing.Target
     @Override
     public void close()
     {
-        if (null != host.getClientSession(id))
+        if (null != host.cluster.getClientSession(id))
         {
-            host.closeClientSession(id);
+            host.cluster.closeClientSession(id);
         }
     }
 

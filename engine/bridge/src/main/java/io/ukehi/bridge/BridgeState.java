@@ -100,6 +100,12 @@ final class BridgeState
     /** By their ids, the positions at which pending timers were set since the last decision. */
     private Long2LongHashMap timerPositions = new Long2LongHashMap(UNKNOWN);
 
+    /** The cluster's time in the service's unit. */
+    long time()
+    {
+        return timeUnit.convert(timeNs, TimeUnit.NANOSECONDS);
+    }
+
     BridgeSession session(final long id)
     {
         return byId.get(id);

@@ -184,7 +184,7 @@ final class LeaderDecisions implements Decider
 
     private boolean encodeTimer(final long timerId, final long deadlineNs)
     {
-        if (ServiceHost.OWN_TIMER == timerId)
+        if (ServiceTimers.OWN_TIMER == timerId)
         {
             messageOffset = 0;
             state.ownMessages.forEach(messageEncoder);
@@ -258,7 +258,7 @@ final class LeaderDecisions implements Decider
             {
                 isOwnTimerUsed |= onOwnMessage(kind, id, buffer, at + HEAD_LENGTH, value);
             }
-            else if (ServiceHost.OWN_TIMER == id)
+            else if (ServiceTimers.OWN_TIMER == id)
             {
                 sessions.endOrphans();
                 isOwnTimerUsed = true;
@@ -270,7 +270,7 @@ final class LeaderDecisions implements Decider
         }
         if (isOwnTimerUsed)
         {
-            host.scheduleOwnMessages();
+            host.timers.scheduleOwnMessages();
             sessions.watchOrphans();
         }
         outlived.removeIf(isEnded);
@@ -304,7 +304,7 @@ final class LeaderDecisions implements Decider
         {
             final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
             if (TIMER == buffer.getInt(at, LITTLE_ENDIAN) &&
-                (ServiceHost.OWN_TIMER == id || state.timerSetAt(id) <= decidedAt ||
+                (ServiceTimers.OWN_TIMER == id || state.timerSetAt(id) <= decidedAt ||
                 engine.timers().deadlineNs(id) == buffer.getLong(at + VALUE_OFFSET, LITTLE_ENDIAN)))
             {
                 engine.cancel(id);

@@ -184,7 +184,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public int rulesVersion()
     {
-        return host.context().appVersion();
+        return host.cluster.context().appVersion();
     }
 
     @Override
@@ -225,7 +225,7 @@ public final class ServiceBridge implements StateMachine
     {
         host.onEntry(header.clusterTimeNs());
         onUse();
-        if (ServiceHost.OWN_TIMER == timerId)
+        if (ServiceTimers.OWN_TIMER == timerId)
         {
             host.deliverOwnMessages();
             sessions.endOrphans();
@@ -302,7 +302,7 @@ public final class ServiceBridge implements StateMachine
         {
             if (null != engine && engine.hasFailed())
             {
-                host.runTerminationHook();
+                host.errors.runTerminationHook();
             }
         }
     }

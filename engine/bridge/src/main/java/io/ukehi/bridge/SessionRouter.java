@@ -322,7 +322,7 @@ final class SessionRouter
         }
         if (Long.MAX_VALUE != earliestNs)
         {
-            host.services.schedule(ServiceHost.OWN_TIMER, earliestNs);
+            host.services.schedule(ServiceTimers.OWN_TIMER, earliestNs);
         }
     }
 

@@ -41,7 +41,7 @@ final class SnapshotPipe implements AutoCloseable
     /** The service may ask the publication for its limits, so they are those of the context's snapshot channel. */
     static SnapshotPipe forTaking(final ServiceHost host)
     {
-        final ChannelUri given = ChannelUri.parse(host.context().snapshotChannel());
+        final ChannelUri given = ChannelUri.parse(host.cluster.context().snapshotChannel());
         final ChannelUri channel = ChannelUri.parse(CHANNEL);
         Stream.of(CommonContext.TERM_LENGTH_PARAM_NAME, CommonContext.MTU_LENGTH_PARAM_NAME)
             .filter(given::containsKey).forEach(name -> channel.put(name, given.get(name)));
@@ -65,8 +65,8 @@ final class SnapshotPipe implements AutoCloseable
 
     private SnapshotPipe(final ServiceHost host, final ChannelUri channel)
     {
-        aeron = host.aeron();
-        final int streamId = host.context().snapshotStreamId();
+        aeron = host.cluster.aeron();
+        final int streamId = host.cluster.context().snapshotStreamId();
         publication = aeron.addExclusivePublication(channel.toString(), streamId);
         Subscription added = null;
         try
