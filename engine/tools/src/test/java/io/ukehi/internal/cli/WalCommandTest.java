@@ -9,6 +9,11 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.replica.MemberDirectory;
+import io.ukehi.internal.snapshot.SnapshotConfig;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotOutput;
+import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
@@ -17,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -482,6 +488,55 @@ class WalCommandTest
         assertFalse(Files.exists(target));
         run(0, "wal", "salvage", directory.toString(), target.toString(), "--term-seen", "12");
         assertEquals(new HardStateFile.HardState(true, 2, 13, 0), WalReader.inspect(target).hardState());
+    }
+
+    @Test
+    void shouldBeginAboveTheTermOfTheSnapshotWhenTermAndVoteAreLost() throws IOException
+    {
+        putSnapshot(LAST_INDEX + 10, 20);
+        Files.delete(directory.resolve("hard-state"));
+        run(0, "wal", "salvage", directory.toString(), target.toString(), "--term-seen", "12");
+        assertEquals(new HardStateFile.HardState(true, 2, 21, 0), WalReader.inspect(target).hardState());
+    }
+
+    @Test
+    void shouldRefuseAnOldVoteOnlyWhenTheLogLacksTheTermOfTheSnapshotToo() throws IOException
+    {
+        final Path vote = root.resolve("vote");
+        try (FileStorage storage = FileStorage.open(vote); HardStateFile hardState = HardStateFile.open(storage))
+        {
+            hardState.store(5, 2);
+        }
+        Files.copy(vote.resolve("hard-state"), directory.resolve("hard-state"), StandardCopyOption.REPLACE_EXISTING);
+        putSnapshot(LAST_INDEX, 9);
+        run(0, "wal", "salvage", directory.toString(), target.toString());
+        assertEquals(new HardStateFile.HardState(true, 2, 9, 0), WalReader.inspect(target).hardState());
+
+        putSnapshot(LAST_INDEX + 10, 10);
+        final String refusal = run(1, "wal", "salvage", directory.toString(), root.resolve("mixed").toString());
+        assertTrue(refusal.contains("files from different times: its snapshot is of term 10"), refusal);
+    }
+
+    private void putSnapshot(final long index, final long term)
+    {
+        final SnapshotConfig config =
+            new SnapshotConfig(7, 1, SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT);
+        try (FileStorage storage = FileStorage.open(directory.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)))
+        {
+            final SnapshotStore store = SnapshotStore.open(storage, config);
+            final SnapshotOutput output = store.take(index, term);
+            while (!output.hasRoom())
+            {
+                store.worker().doWork();
+            }
+            output.seal(0);
+            output.finish((count, crc) ->
+                new SnapshotManifest(7, 1, config.chunkLength(), index, term, 0, 0, 0, 0, count, crc, new byte[0]));
+            while (!output.isDone())
+            {
+                store.worker().doWork();
+            }
+        }
     }
 
     @Tag("long")

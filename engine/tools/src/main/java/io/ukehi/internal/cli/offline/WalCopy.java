@@ -47,8 +47,8 @@ import picocli.CommandLine.Parameters;
  * refuses a directory with a log and no identity, so it never starts on an unfinished copy.
  * <p>
  * <b>Term and vote.</b> The copy keeps a valid record of the source, but its term is at least that of the last entry.
- * If the source has none, the member's votes are unknown. Then the copy begins in a term after that of the last entry
- * and after {@code --term-seen}, in which the member cannot have voted.
+ * If the source has none, the member's votes are unknown. Then the copy begins in a term after those of the last
+ * entry and the snapshot, and after {@code --term-seen}, in which the member cannot have voted.
  */
 final class WalCopy
 {
