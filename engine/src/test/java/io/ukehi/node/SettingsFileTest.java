@@ -1,9 +1,5 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.ukehi.internal.settings.SettingsFile;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.Durability;
@@ -13,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Files of settings as people and their editors write them. */
 class SettingsFileTest
@@ -104,6 +106,20 @@ class SettingsFileTest
             problem.endsWith("(" + file + ", line 6)")), problems.toString());
         assertTrue(problems.stream().anyMatch(problem -> problem.startsWith("ukehi.sesion.timeout: there is no") &&
             problem.endsWith("(" + file + ", line 7)")), problems.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Secret0123456789", "Secret0123456789==", "Secret:0123456789", "Secret\\ 0123456789",
+        "ukehi-Secret0123456789", "ukehi.http.tokenSecret0123456789=", "ukehi.http.token=Secret0123456789\u00fc",
+        "ukehi.session.limit=5ukehi.http.token=Secret0123456789"})
+    void shouldNameTheLineAndNotShowItWhenItMayHaveASecret(final String line) throws IOException
+    {
+        Files.writeString(file, clean);
+        Files.writeString(file, line, StandardCharsets.ISO_8859_1, StandardOpenOption.APPEND);
+        final List<String> problems = problems();
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(problems.getFirst().contains(file + ", line 5"), problems::toString);
+        assertFalse(problems.getFirst().contains("Secret"), problems::toString);
     }
 
     @ParameterizedTest

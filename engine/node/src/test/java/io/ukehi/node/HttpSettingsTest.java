@@ -1,13 +1,10 @@
 package io.ukehi.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class HttpSettingsTest
 {
@@ -48,6 +50,36 @@ class HttpSettingsTest
         assertNull(HttpToken.read(null, problems));
         assertNull(HttpToken.read("", problems));
         assertEquals(List.of(), problems);
+    }
+
+    @Test
+    void shouldLeaveOutCommentsAndJoinTheLinesOfBase64(@TempDir final Path directory) throws IOException
+    {
+        final String token = "0123456789abcdef";
+        final String wrapped = "Az+/".repeat(16);
+        final Path file = directory.resolve("token");
+        for (final List<String> textAndToken : List.of(
+            List.of("# f\u00fcr ops\r\n\r\n" + token + "\r\n  #old-token\r\n", token),
+            List.of("# long\n" + wrapped + "\n" + wrapped + "\nAB==\n", wrapped + wrapped + "AB=="),
+            // Release 0.3.0 took a single line as it was.
+            List.of("\n#" + token + " # x\n\n", "#" + token + " # x")))
+        {
+            Files.writeString(file, textAndToken.getFirst(), StandardCharsets.ISO_8859_1);
+            assertEquals(textAndToken.getLast(), HttpToken.resolve("@" + file));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"old-secret-0123456789\nnew-secret-0123456789", "// ops\nsecret-0123456789",
+        "# ops\n#secret-0123456789", "# ops\nsecret-0123456789 # new",
+        "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef\n0123456789abcdef"})
+    void shouldRefuseSeveralLinesWhenTheTokenIsNotClear(final String text, @TempDir final Path directory)
+        throws IOException
+    {
+        final List<String> problems = new ArrayList<>();
+        assertNull(HttpToken.read("@" + Files.writeString(directory.resolve("token"), text), problems));
+        assertTrue(problems.getFirst().contains("leave only the token"), problems::toString);
+        assertFalse(problems.getFirst().replace(directory.toString(), "").contains("0123456789"), problems::toString);
     }
 
     @Test

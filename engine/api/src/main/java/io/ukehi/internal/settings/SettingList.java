@@ -28,6 +28,9 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Where the benchmark of the log has its files. */
     public static final String BENCHMARK_DIR_PROP_NAME = "ukehi.benchmark.dir";
 
+    /** Follows an unknown name in a message. */
+    static final String UNKNOWN = ": there is no such setting";
+
     /** Properties of Ukehi's own tools, measurements and tests. They have an effect, but are no settings. */
     private static final Set<String> SWITCHES = Set.of(
         "ukehi.config", "ukehi.stages", "ukehi.coverage.marks", "ukehi.key.renewal.ms", BENCH_DEFAULTS_PROP_NAME,
@@ -79,8 +82,7 @@ public final class SettingList implements Iterable<Setting<?>>
     /** Says that a name is unknown, and which one may be meant. */
     String describeUnknown(final String name)
     {
-        return name + ": there is no such setting" +
-            (name.startsWith(PREFIX) ? "; the nearest is " + nearest(name) : "");
+        return name + UNKNOWN + (name.startsWith(PREFIX) ? "; the nearest is " + nearest(name) : "");
     }
 
     /** Whether an unknown name is nearly that of a setting. */

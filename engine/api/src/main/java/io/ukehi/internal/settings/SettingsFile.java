@@ -24,6 +24,9 @@ public final class SettingsFile
     /** A backslash, and in group 1 what it escapes, if anything. */
     private static final Pattern BACKSLASH = Pattern.compile("\\\\([\\\\:=#! ,/'\"]|u\\p{XDigit}{4})?");
 
+    /** The token within another value, as after {@code echo >>} to a file whose last line has no end. */
+    private static final Pattern JOINED_TOKEN = Pattern.compile("(?<=ukehi\\.http\\.token=)[^']+");
+
     private final Path file;
     private final Properties properties = new Properties();
     private final Map<String, Integer> lineNumbers = new HashMap<>();
@@ -53,13 +56,24 @@ public final class SettingsFile
     }
 
     /**
-     * Adds the line numbers of wrong settings, and errors of the file itself.
+     * Adds the line numbers of wrong settings, and errors of the file itself. Takes out what may be a secret.
      *
      * @param settingProblems each begins with the name of its setting.
      * @param environment     has priority over the file, as system properties have.
      */
     public void locate(final List<String> settingProblems, final Map<String, String> environment)
     {
+        for (final String name : properties.stringPropertyNames())
+        {
+            // A token on a line of its own reads as a name, and the padding of Base64 as its value.
+            if (!name.startsWith(SettingList.PREFIX) || properties.getProperty(name).matches("=*"))
+            {
+                settingProblems.replaceAll(problem -> !problem.startsWith(name + SettingList.UNKNOWN) ? problem :
+                    place(lineNumbers.get(name)) + ": is no setting, and is not shown because it may be a secret. " +
+                    "Write ukehi.NAME=VALUE, or begin a comment with #");
+            }
+        }
+        settingProblems.replaceAll(problem -> JOINED_TOKEN.matcher(problem).replaceAll("..."));
         settingProblems.replaceAll(problem ->
         {
             final String name = problem.split("[ :]", 2)[0];
@@ -100,7 +114,7 @@ public final class SettingsFile
             }
             if (!TextFile.isReadable(line.toString()))
             {
-                problems.add(place(number) + ": " + TextFile.NOT_UTF_8 + ": " + line);
+                problems.add(place(number) + ": " + TextFile.NOT_UTF_8);
                 continue;
             }
             final Properties setting = new Properties();

@@ -134,9 +134,10 @@ public final class Credentials
         {
             authorities.setCertificateEntry("ca" + authorities.size(), authority);
         }
-        for (final String line : texts.roles.lines().map(String::strip).toList())
+        final List<String> lines = texts.roles.lines().map(String::strip).toList();
+        for (int i = 0; i < lines.size(); i++)
         {
-            addRule(line.replaceFirst("(^|\\s+)#.*", ""));
+            addRule(lines.get(i).replaceFirst("(^|\\s+)#.*", ""), "line " + (i + 1) + " of " + ROLES_FILE);
         }
 
         context = newContext(other -> verify(other, Instant.now()));
@@ -203,7 +204,8 @@ public final class Credentials
         return this;
     }
 
-    private void addRule(final String line) throws CertificateException
+    /** @param place stands for the line in messages, because a wrong line may be a pasted secret. */
+    private void addRule(final String line, final String place) throws CertificateException
     {
         if (line.isEmpty())
         {
@@ -212,16 +214,15 @@ public final class Credentials
         if (!TextFile.isReadable(line))
         {
             // The name would match no certificate, and a line that refuses somebody would let them in.
-            throw new CertificateException("the line '" + line + "' of " + ROLES_FILE + " " + TextFile.NOT_UTF_8);
+            throw new CertificateException(place + " " + TextFile.NOT_UTF_8);
         }
         final String[] parts = line.split("\\s+(?=\\S+$)");
         final Role role = roleNamed(parts[parts.length - 1]);
         if (2 != parts.length || null == role && !"none".equalsIgnoreCase(parts[1]))
         {
-            throw new CertificateException("the line '" + line + "' of " + ROLES_FILE +
-                " must be a name and one of none, read, write, admin, member");
+            throw new CertificateException(place + " must be a name and one of none, read, write, admin, member");
         }
-        final String name = nameOfRule(line, TypedText.unquoted(parts[0]), role);
+        final String name = nameOfRule(place, TypedText.unquoted(parts[0]), role);
         rules.add(new Rule(Pattern.compile(
             Arrays.stream(name.split("\\*", -1)).map(Pattern::quote)
                 .collect(Collectors.joining(".*")),
@@ -232,7 +233,7 @@ public final class Credentials
      * Our messages show a holder by its subject, so people write that too. A rule matches only the common name, so it
      * would match more holders than a subject says. That is safe only where it refuses one name.
      */
-    private static String nameOfRule(final String line, final String written, final Role role)
+    private static String nameOfRule(final String place, final String written, final Role role)
         throws CertificateException
     {
         final Matcher subject = COMMON_NAME.matcher(written);
@@ -242,7 +243,7 @@ public final class Credentials
         }
         if (null != role || subject.group(1).contains("*"))
         {
-            throw new CertificateException("the line '" + line + "' of " + ROLES_FILE + " has a subject, but a rule " +
+            throw new CertificateException(place + " has a subject, but a rule " +
                 "looks at nothing but the common name: write only the name, without CN= and the other parts");
         }
         return subject.group(1).strip();

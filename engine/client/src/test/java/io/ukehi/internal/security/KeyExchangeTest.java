@@ -394,7 +394,7 @@ class KeyExchangeTest
         final int id = ask(client).sealingKey().id;
         final Partner shop = member.key(id).sender;
         Pki.put(pki.of("host1").resolve("roles"), "shop nothing\n");
-        awaitWarning("'shop nothing'");
+        awaitWarning("line 1 of roles must be");
         assertNotNull(member.key(id));
 
         Pki.put(pki.of("host1").resolve("roles"), "\uFEFF# Lost in May\r\n\r\n s*p\tNONE # all shops\r\n* admin\r\n");

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Reads the operators' token: the setting itself, or the file that it names after {@code @}. */
 public final class HttpToken
@@ -48,17 +49,43 @@ public final class HttpToken
         return null;
     }
 
-    /** The token that a setting or an option stands for. */
+    /**
+     * The token that a setting or an option stands for. A single line is the token whatever it has, as in 0.3.0. Among
+     * several lines, those that begin with {@code #} are comments.
+     *
+     * @throws IOException if the token is not readable or not clear. The message never contains the token.
+     */
     public static String resolve(final String setting) throws IOException
     {
         final Path file = fileOf(setting);
-        final String token = null == file ? setting : TextFile.read(file).strip();
-        if (null != file && !TextFile.isReadable(token))
+        if (null == file && setting.indexOf('\n') < 0)
         {
-            throw new IOException(file + " " + TextFile.NOT_UTF_8);
+            return setting;
         }
-        // "openssl rand -base64" breaks long lines, and a header cannot have a line break.
-        return token.replaceAll("\\s*\n\\s*", "");
+        final String source = null == file ? "the token" : file.toString();
+        final List<String> lines = (null == file ? setting : TextFile.read(file)).lines()
+            .map(String::strip).filter(line -> !line.isEmpty()).toList();
+        final boolean hasSeveral = lines.size() > 1;
+        final String text =
+            lines.stream().filter(line -> !hasSeveral || !line.startsWith("#")).collect(Collectors.joining("\n"));
+        if (!TextFile.isReadable(text))
+        {
+            throw new IOException(source + " " + TextFile.NOT_UTF_8);
+        }
+        if (hasSeveral && !text.matches("\\S+") && !isWrappedBase64(text))
+        {
+            throw new IOException(source + " has several lines, and it is not clear which is the token: leave only " +
+                "the token, on one line");
+        }
+        return text.replace("\n", "");
+    }
+
+    /** {@code openssl rand -base64} breaks lines after 64 characters, and {@code base64} after 76. */
+    private static boolean isWrappedBase64(final String text)
+    {
+        // Lines of only hexadecimal digits are an old and a new token of 32 bytes.
+        return text.matches("(?:[A-Za-z0-9+/]{64}\n|[A-Za-z0-9+/]{76}\n)++[A-Za-z0-9+/]{0,76}={0,2}") &&
+            !text.matches("(?s)\\p{XDigit}+\n.*");
     }
 
     /**
