@@ -84,6 +84,11 @@ public final class Credentials
         {
             // If it cannot be known whether there is a file of roles, reading it fails.
             final boolean hasRoles = !Files.notExists(directory.resolve(ROLES_FILE), LinkOption.NOFOLLOW_LINKS);
+            if (!hasRoles)
+            {
+                // Otherwise the names that the file refuses would be let in.
+                refuseMisnamed(directory, ROLES_FILE);
+            }
             return new Texts(read(directory, CERTIFICATE_FILE), read(directory, KEY_FILE), read(directory, CA_FILE),
                 hasRoles ? read(directory, ROLES_FILE) : "");
         }
@@ -94,10 +99,32 @@ public final class Credentials
             {
                 return TextFile.read(directory.resolve(name)).replace(String.valueOf(TextFile.BYTE_ORDER_MARK), "");
             }
-            catch (final NoSuchFileException | AccessDeniedException ex)
+            catch (final NoSuchFileException ex)
             {
-                throw new IOException(name + (ex instanceof NoSuchFileException ?
-                    " is missing: \"ukehi certificates\" makes it" : " cannot be read by this user"), ex);
+                refuseMisnamed(directory, name);
+                throw new IOException(name + " is missing: \"ukehi certificates\" makes it", ex);
+            }
+            catch (final AccessDeniedException ex)
+            {
+                throw new IOException(name + " cannot be read by this user", ex);
+            }
+        }
+
+        /**
+         * Looks for a missing file in other capitals, or with an extension that an editor adds and Windows hides. Names
+         * such as {@code roles.bak} and {@code roles.new} are set aside on purpose.
+         */
+        private static void refuseMisnamed(final Path directory, final String name) throws IOException
+        {
+            final Pattern similar = Pattern.compile("(?i)" + Pattern.quote(name) + "(\\.(txt|rtf|conf|cfg|pem))*[. ]*");
+            // A directory that this user cannot list may still have readable files.
+            for (final String found : Objects.requireNonNullElse(directory.toFile().list(), new String[0]))
+            {
+                if (!name.equals(found) && similar.matcher(found).matches())
+                {
+                    throw new IOException(name + " is missing, but there is '" + found + "': rename it to " + name +
+                        ", or move it out of the directory. Windows may hide its extension");
+                }
             }
         }
 

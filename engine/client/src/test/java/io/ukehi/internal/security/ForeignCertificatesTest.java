@@ -15,6 +15,8 @@ import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -146,6 +148,41 @@ class ForeignCertificatesTest
         }
         Files.writeString(roles, "m\u00fcller none", StandardCharsets.ISO_8859_1);
         assertRefused("of roles is not in UTF-8");
+    }
+
+    @Test
+    void shouldNameAWrongLineOfRolesByItsNumber() throws IOException
+    {
+        Files.writeString(directory.resolve("roles"), "# ops\n\nSecret0123456789\n");
+        assertRefused(", line 3 of roles must be a name and one of");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"roles.txt", "Roles.TXT", "roles.txt.txt", "roles.conf", "roles "})
+    void shouldRefuseRolesUnderAnotherName(final String name) throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve(name), "laptop none");
+        assertRefused("roles is missing, but there is '" + name + "': rename it");
+        Files.copy(file, directory.resolve("roles"));
+        assertEquals("CN=one, OU=ukehi-member", firstToEnd().subject());
+    }
+
+    @Test
+    void shouldPassOverRolesThatAreSetAside() throws IOException
+    {
+        for (final String name : new String[]{"roles.bak", "roles.new", "roles~", "roles.txt.old", "old-roles.txt"})
+        {
+            Files.writeString(directory.resolve(name), "one none");
+        }
+        assertEquals("CN=one, OU=ukehi-member", firstToEnd().subject());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tls.crt", "tls.key", "ca.crt"})
+    void shouldNameAFileThatHasAHiddenExtension(final String name) throws IOException
+    {
+        Files.move(directory.resolve(name), directory.resolve(name + ".txt"));
+        assertRefused(name + " is missing, but there is '" + name + ".txt': rename it");
     }
 
     @Test
