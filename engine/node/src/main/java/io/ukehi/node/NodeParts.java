@@ -191,7 +191,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
      */
     private void open()
     {
-        storage.lock();
+        storage.lock(events);
         final CompletableFuture<Void> opening = CompletableFuture.runAsync(
             storage::open, runnable -> new NodeThread(runnable, context.threadName() + "-log").start());
         final Thread launcher = Thread.currentThread();

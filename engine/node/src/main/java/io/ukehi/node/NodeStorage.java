@@ -56,9 +56,10 @@ final class NodeStorage
     }
 
     /** Takes the data directory for this process. */
-    void lock()
+    void lock(final NodeEvents events)
     {
         final Path path = Path.of(context.dataDirectoryName());
+        NestedDirectory.check(path, context.groupId(), context, events);
         storage = context.storageWrapper.apply(FileStorage.open(path));
         snapshotStorage =
             context.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));

@@ -126,7 +126,9 @@ public final class UkehiGroups implements AutoCloseable
             events[id].start();
         }
         errors = events[0].errors;
-        storage = FileStorage.open(Path.of(first.dataDirectoryName()).toAbsolutePath().getParent());
+        final Path directory = Path.of(first.dataDirectoryName()).toAbsolutePath().getParent();
+        NestedDirectory.check(directory, IdentityFile.ofGroups(contexts.length), first, events[0]);
+        storage = FileStorage.open(directory);
         final boolean isNew = IdentityFile.isNew(storage);
         if (isNew)
         {

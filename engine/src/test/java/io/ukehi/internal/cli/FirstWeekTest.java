@@ -4,12 +4,16 @@ import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.inspect.WalReader;
+import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.kv.KvClient;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.log.CorruptionPolicy;
+import io.ukehi.log.StorageException;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
+import io.ukehi.node.UkehiGroups;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
@@ -26,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,6 +78,53 @@ class FirstWeekTest
             assertTrue(Tool.run(0, "status", "-e", endpoints, "--output", "json").contains("\"doubtfulTo\":0,"));
             assertEquals(0, node.counter(NodeCounters.Kind.DOUBTFUL_TO));
         }
+    }
+
+    private NodeContext memberIn(final Path data, final int groups)
+    {
+        return new NodeContext().memberId(1).members("1=localhost:" + ports[0] + ":" + ports[1]).groups(groups)
+            .segmentLength(2 << 20).dataDirectory(data).stateMachine(KvStateMachine.oneOf(groups));
+    }
+
+    private static FileStorage claim(final Path data, final int groupId, final int memberId)
+    {
+        final FileStorage storage = FileStorage.open(data);
+        IdentityFile.claim(storage, 1, groupId, memberId, 55);
+        return storage;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRefuseADirectoryThatWasCopiedOneLevelTooDeep(final int groups) throws IOException
+    {
+        final Path nested = directory.resolve("data");
+        claim(nested, 1 == groups ? 0 : IdentityFile.ofGroups(groups), 1).close();
+        Files.createDirectory(directory.resolve("lost+found"));
+        final String refusal = assertThrows(StorageException.class,
+            () -> UkehiGroups.launch(id -> memberIn(directory, groups)).close()).getMessage();
+        assertTrue(refusal.contains(nested + " has the data of this member"), refusal);
+        assertFalse(Files.exists(directory.resolve(IdentityFile.FILE_NAME)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"another member", "in use", "other files"})
+    void shouldOnlyWarnWhenTheDirectoryMayBeShared(final String reason) throws IOException
+    {
+        final Path nested = directory.resolve("data");
+        try (FileStorage other = claim(nested, 0, "another member".equals(reason) ? 2 : 1))
+        {
+            if (!"in use".equals(reason))
+            {
+                CloseHelper.close(other);
+            }
+            if ("other files".equals(reason))
+            {
+                Files.createFile(directory.resolve("pom.xml"));
+            }
+            UkehiNode.launch(memberIn(directory, 1).errorHandler(errors::add)).close();
+        }
+        assertEquals(1, errors.stream()
+            .filter(error -> error.getMessage().contains(nested + " has the data of a member")).count());
     }
 
     @Tag("long")
