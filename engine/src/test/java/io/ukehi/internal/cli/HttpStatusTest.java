@@ -1,13 +1,11 @@
 package io.ukehi.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
+import io.ukehi.Await;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.os.FreePorts;
+import io.ukehi.internal.security.Credentials;
 import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
@@ -19,6 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 @Tag("cluster")
 @Timeout(60)
@@ -32,14 +34,13 @@ class HttpStatusTest
     private final int[] ports = FreePorts.pick(3);
     private final ClientContext client = new ClientContext().endpoints("1=localhost:" + ports[1]);
 
-    private UkehiNode launch(final String httpEndpoint)
+    private UkehiNode launch(final NodeContext context)
     {
-        final UkehiNode node = UkehiNode.launch(new NodeContext()
+        final UkehiNode node = UkehiNode.launch(context
             .memberId(1)
             .members("1=localhost:" + ports[0] + ":" + ports[1])
             .dataDirectoryName(directory.toString())
             .segmentLength(2 * 1024 * 1024)
-            .httpEndpoint(httpEndpoint)
             .stateMachine(new KvStateMachine()));
         while (!node.isLeader())
         {
@@ -56,7 +57,7 @@ class HttpStatusTest
     @Test
     void shouldBeWhatAClientIsTold()
     {
-        try (UkehiNode node = launch("localhost");
+        try (UkehiNode node = launch(new NodeContext().httpEndpoint("localhost"));
             UkehiClient asking = UkehiClient.openForQueries(
                 new ClientContext().endpoints(client.endpoints()).embeddedDriver(true)))
         {
@@ -69,9 +70,25 @@ class HttpStatusTest
     }
 
     @Test
+    void shouldGiveTheEndOfTheCertificateInJson()
+    {
+        final Path pki = directory.resolve("pki");
+        Tool.run(0, "certificates", pki.toString(), "one:member");
+        final String end = Credentials.load(pki.resolve("one"), true).firstToEnd().end().toString();
+        try (UkehiNode node = launch(
+            new NodeContext().httpEndpoint("localhost").securityDirectoryName(pki + "/one").securityPlain(true)))
+        {
+            // If HTTP is slow, the command asks over UDP, and that answer has no certificate.
+            Await.await(() -> Tool.run(0, "status", "-e", client.endpoints(), "--output", "json")
+                .contains(",\"certificateEnd\":\"" + end + "\",\"isCertificateRefused\":false}]"));
+            assertNull(node.failure());
+        }
+    }
+
+    @Test
     void shouldBeUnknownWhenAMemberHasNoEndpointThere()
     {
-        try (UkehiNode node = launch("off"))
+        try (UkehiNode node = launch(new NodeContext().httpEndpoint("off")))
         {
             assertNotNull(node);
             assertNull(ask(client));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -48,7 +49,8 @@ final class StatusCommand extends ClusterCommand
         {
             final List<Object> pairs = new ArrayList<>(isOneOfSeveral ? List.of("groupId", group.id()) : List.of());
             pairs.addAll(List.of(
-                "leaderId", status.leaderId(), "members", status.members().stream().map(HttpStatus::object).toList(),
+                "leaderId", status.leaderId(),
+                "members", status.members().stream().map(member -> object(member, group.answers())).toList(),
                 "silent", status.silent()));
             output.printObject(pairs.toArray());
         }
@@ -64,6 +66,20 @@ final class StatusCommand extends ClusterCommand
             remarks.println(ClientContext.CLUSTER_IDENTITY_PROP_NAME + " names another cluster, " + group.allowed() +
                 ". Correct the endpoints, or the setting if the cluster was restored.");
         }
+    }
+
+    private static Map<String, Object> object(final MemberStatus member, final List<HttpStatus.Answer> answers)
+    {
+        final Map<String, Object> object = HttpStatus.object(member);
+        for (final HttpStatus.Answer answer : answers)
+        {
+            if (answer.status().nodeId() == member.nodeId() && null != answer.certificateEnd())
+            {
+                object.put("certificateEnd", answer.certificateEnd());
+                object.put("isCertificateRefused", answer.isCertificateRefused());
+            }
+        }
+        return object;
     }
 
     static void print(final ClusterStatus status)

@@ -36,13 +36,27 @@ final class StatusSource implements AutoCloseable
     /**
      * The status of a group.
      *
-     * @param notes   lines with what members say only over HTTP.
-     * @param isAnyLockedOut whether a member says that others refuse its certificate.
+     * @param answers of the members that have answered over HTTP.
      * @param allowed the clusters that the settings name.
      */
-    record Group(
-        int id, ClusterStatus status, List<String> notes, boolean isAnyLockedOut, ClusterIdentities allowed)
+    record Group(int id, ClusterStatus status, List<HttpStatus.Answer> answers, ClusterIdentities allowed)
     {
+        /** Lines with what members say only over HTTP. */
+        List<String> notes()
+        {
+            return answers.stream().flatMap(answer -> Stream.of(
+                answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
+                answer.certificate())
+                .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note)))
+                .toList();
+        }
+
+        /** Whether a member says that others refuse its certificate. */
+        boolean isAnyLockedOut()
+        {
+            return answers.stream().anyMatch(HttpStatus.Answer::isCertificateRefused);
+        }
+
         /** Whether a member belongs to another cluster than the settings name. */
         boolean isForeign()
         {
@@ -105,16 +119,11 @@ final class StatusSource implements AutoCloseable
             null == firstAnswers || context.groups() > 1 ? ask(context) : firstAnswers;
         final List<HttpStatus.Answer> answers =
             asked.stream().filter(answer -> null != answer && context.groupId() == answer.groupId()).toList();
-        final List<String> notes = answers.stream().flatMap(answer -> Stream.of(
-            answer.isDiskFull() ? "has a full disk: make room for its data directory" : null, answer.plain(),
-            answer.certificate())
-            .filter(Objects::nonNull).map(note -> String.format("%6d  %s", answer.status().nodeId(), note))).toList();
-        final boolean isAnyLockedOut = answers.stream().anyMatch(HttpStatus.Answer::isCertificateRefused);
-        final ClusterStatus overHttp =
-            new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of());
+        final Group overHttp = new Group(context.groupId(),
+            new ClusterStatus(answers.stream().map(HttpStatus.Answer::status).toList(), List.of()), answers, allowed);
         if (answers.size() == asked.size())
         {
-            return new Group(context.groupId(), overHttp, notes, isAnyLockedOut, allowed);
+            return overHttp;
         }
         try
         {
@@ -122,15 +131,15 @@ final class StatusSource implements AutoCloseable
         }
         catch (final ClientConfigurationException ex)
         {
-            if (!isAnyLockedOut)
+            if (!overHttp.isAnyLockedOut())
             {
                 throw ex;
             }
             // The command has the expired certificate of this machine's member, and can show only what HTTP has said.
-            return new Group(context.groupId(), overHttp, notes, true, allowed);
+            return overHttp;
         }
         final Duration timeout = isSilent ? Duration.ZERO : Duration.ofNanos(timeoutNs);
-        return new Group(context.groupId(), clients[index].clusterStatus(timeout), notes, isAnyLockedOut, allowed);
+        return new Group(context.groupId(), clients[index].clusterStatus(timeout), answers, allowed);
     }
 
     @Override
