@@ -90,7 +90,7 @@ final class JmhCheck implements Callable<Integer>
     static void main(final String[] args)
     {
         System.exit(new CommandLine(new JmhCheck())
-            .registerConverter(Path.class, text -> Path.of(TypedText.path(text))).execute(args));
+            .registerConverter(Path.class, text -> Path.of(TypedText.pathWithoutVariable(text))).execute(args));
     }
 
     /**

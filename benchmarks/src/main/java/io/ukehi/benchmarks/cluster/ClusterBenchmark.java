@@ -173,7 +173,7 @@ public final class ClusterBenchmark implements Callable<Integer>
         Drivers.setProperties(0 == args.length || !commandLine.getSubcommands().containsKey(args[0]));
         System.exit(commandLine
             .setCaseInsensitiveEnumValuesAllowed(true)
-            .registerConverter(Path.class, text -> Path.of(TypedText.path(text)))
+            .registerConverter(Path.class, text -> Path.of(TypedText.pathWithoutVariable(text)))
             .setExecutionExceptionHandler((exception, command, parsed) ->
             {
                 // Its message says what to do, for example about a port that another process uses.

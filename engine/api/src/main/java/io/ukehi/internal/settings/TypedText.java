@@ -16,12 +16,15 @@ public final class TypedText
     private static final Pattern PADDING = Pattern.compile("^[\\h\u200B]+|[\\h\u200B]+$");
 
     /**
-     * A quote at only one end, an invisible character, a second equals sign, a URL, a placeholder, a variable, a
+     * A quote at only one end, an invisible character, a second equals sign, a URL, a placeholder, a
      * semicolon or a comment after the value, or another user's home.
      */
     private static final Pattern NOT_LITERAL = Pattern.compile(
-        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%|\\s#" +
+        "^[\"'~\uFEFF=<]|^file:/|[\"';]$|\\s#" +
         "|^[\\p{Pi}\\p{Pf}\\p{Cf}\\h\u201e`]|[\\p{Pi}\\p{Pf}\\p{Cf}\\h`]$");
+
+    /** A variable of a shell or of Windows, and the rest of the name in which it stands. */
+    private static final Pattern VARIABLE = Pattern.compile("(\\$[{(A-Z_]|(^|/)\\$[a-z]|%[A-Za-z_]{2,}%)[^/]*");
 
     private TypedText()
     {
@@ -41,10 +44,27 @@ public final class TypedText
      */
     public static String directory(final String text)
     {
-        final String name = path(text);
+        final String name = pathWithoutVariable(text);
         if (NOT_LITERAL.matcher(name).find() && !SettingsFile.exists(name))
         {
             throw new IllegalArgumentException(text);
+        }
+        return name;
+    }
+
+    /**
+     * As {@link #path}, for a path that may be created. A command line needs no more checks than this one, because a
+     * file such as {@code backup #2} is meant as it is typed there.
+     *
+     * @throws IllegalArgumentException if a part of the path has a variable, and does not exist under that very name.
+     */
+    public static String pathWithoutVariable(final String text)
+    {
+        final String name = path(text);
+        if (VARIABLE.matcher(name).results().anyMatch(part -> !SettingsFile.exists(name.substring(0, part.end()))))
+        {
+            throw new IllegalArgumentException("'" + text + "' has a variable, and Ukehi does not expand variables: " +
+                "write the path in full. If the name is meant as it is, create it first");
         }
         return name;
     }

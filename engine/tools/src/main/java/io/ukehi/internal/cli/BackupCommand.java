@@ -9,7 +9,6 @@ import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.raft.Configuration;
-import io.ukehi.internal.settings.TypedText;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.node.NodeContext;
 import io.ukehi.raft.MemberState;
@@ -79,7 +78,7 @@ final class BackupCommand extends ClusterCommand
             {
                 throw new TypeConversionException("'" + text + "' is a directory: name a file in it");
             }
-            return Path.of(TypedText.path(text));
+            return RootCommand.path(text);
         }
     }
 

@@ -131,7 +131,7 @@ final class RootCommand
         // "@team" is a value here, not the name of a file with arguments.
         commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.registerConverter(Path.class, text -> Path.of(TypedText.path(text)));
+        commandLine.registerConverter(Path.class, RootCommand::path);
         commandLine.registerConverter(int.class, RootCommand::wholeNumber);
         commandLine.registerConverter(Integer.class, RootCommand::wholeNumber);
         final CommandLine.IParameterExceptionHandler usage = commandLine.getParameterExceptionHandler();
@@ -163,6 +163,19 @@ final class RootCommand
         missing.ifPresent(cause -> commandLine.getErr().println("ukehi: the class " + cause.getMessage() +
             " was not found. Check its full name, and add its jar or directory to UKEHI_CLASSPATH"));
         return missing.isPresent();
+    }
+
+    /** Picocli would put the class of any other exception into its message. */
+    static Path path(final String text)
+    {
+        try
+        {
+            return Path.of(TypedText.pathWithoutVariable(text));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new CommandLine.TypeConversionException(ex.getMessage());
+        }
     }
 
     /** Picocli's own message speaks of an "int". */

@@ -116,6 +116,25 @@ class UkehiToolTest
     }
 
     @Test
+    void shouldRefuseAVariableInAPathUnlessThatPartExists() throws Exception
+    {
+        for (final String name : new String[]{"$HOME/x", "x-${DATE}", "%APPDATA%/x", "$home"})
+        {
+            final String path = directory + "/" + name;
+            assertTrue(run(2, "certificates", path, "one:member").contains("does not expand variables"), name);
+            assertTrue(run(2, "backup", "--check", path).contains("does not expand variables"), name);
+        }
+        assertTrue(run(1, "load", "--save", directory + "/$RUN/x").contains("does not expand variables"));
+
+        Files.createDirectory(directory.resolve("CORP$ANNA"));
+        for (final String name : new String[]{"CORP$ANNA/pki", "pki #2;", "c$/100%"})
+        {
+            run(0, "certificates", directory + "/" + name, "one:member");
+            assertTrue(Files.exists(directory.resolve(name).resolve("ca.crt")), name);
+        }
+    }
+
+    @Test
     void shouldTellWhenASettingsFileIsMissing()
     {
         assertTrue(run(1, "node", "--config", directory.resolve("none").toString())

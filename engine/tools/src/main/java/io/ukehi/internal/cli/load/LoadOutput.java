@@ -32,7 +32,7 @@ final class LoadOutput
     void prepare()
     {
         output.explain();
-        name = null != name ? TypedText.path(name).replaceFirst("(?i)\\.(json|svg)$", "") : "load-" +
+        name = null != name ? TypedText.pathWithoutVariable(name).replaceFirst("(?i)\\.(json|svg)$", "") : "load-" +
             LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-")) + ProcessHandle.current().pid();
         if ("-".equals(name))
         {
