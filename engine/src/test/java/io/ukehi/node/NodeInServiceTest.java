@@ -71,6 +71,22 @@ class NodeInServiceTest implements NodeListener, System.Logger
     }
 
     @Test
+    void shouldLogTheAbsoluteDirectoryOnlyWhenItHasNoData() throws Exception
+    {
+        final Path relative = Path.of("").toAbsolutePath().relativize(directory);
+        final String members = NodeContext.membersOnFreePorts(1);
+        for (int start = 0; start < 2; start++)
+        {
+            try (UkehiNode node = UkehiNode.launch(context(1).members(members).dataDirectory(relative)))
+            {
+                node.submit(new byte[1]).get();
+            }
+        }
+        assertEquals(List.of("INFO member 1: finds no data in " + relative.toAbsolutePath() +
+            ", and starts with an empty state"), linesWith("finds no data"));
+    }
+
+    @Test
     void shouldBeLiveButNotReadyWithoutAMajority()
     {
         try (UkehiNode node = UkehiNode.launch(context(3)))

@@ -13,6 +13,7 @@ import io.ukehi.internal.http.HttpEndpoint;
 import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.internal.thread.Sleeper;
 import io.ukehi.internal.transport.DropCounters;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -156,6 +157,12 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
                 null : ServedNode.open(context, new ServedNode(context, this), security, errors);
             OwnHost.await(context.memberId(), context.listen().host(), context.bootstrapTimeoutNs(), clock, errors);
             open();
+            if (storage.isEmpty())
+            {
+                // A relative name leads to another directory from each working directory.
+                events.info("finds no data in " + Path.of(context.dataDirectoryName()).toAbsolutePath() +
+                    ", and starts with an empty state");
+            }
             helpers = new HelperThreads(this, sleeper);
             agent = new NodeAgent(this, new NodeReplica(context, this), context.threadName(),
                 layout.isWaiting() || context.useAgentInvoker(), helpers::rouse);

@@ -106,6 +106,12 @@ final class NodeStorage
         }
     }
 
+    /** Whether the open directory has neither an entry nor a snapshot. Call it before the duty cycle starts. */
+    boolean isEmpty()
+    {
+        return 0 == log.lastIndex() && 0 == snapshotIndex;
+    }
+
     private boolean hasPeers()
     {
         return context.joining() || context.addresses.size() > 1;

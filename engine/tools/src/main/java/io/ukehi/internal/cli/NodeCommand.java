@@ -145,7 +145,7 @@ final class NodeCommand implements Callable<Integer>
             final List<UkehiNode> nodes = IntStream.range(0, groups.count()).mapToObj(groups::group).toList();
             nodes.forEach(NodeCommand::startWatchesOfReaders);
             final NodeContext context = nodes.getFirst().context();
-            final Path data = Path.of(context.dataDirectoryName());
+            final Path data = Path.of(context.dataDirectoryName()).toAbsolutePath();
             System.out.println(EventLine.of(EventLine.Level.INFO, "member " + context.memberId() +
                 " takes clients at " + context.ownAddress().clientEndpoint() + ", " +
                 (1 == nodes.size() ? "log in " + data : nodes.size() + " groups, logs in " + data.getParent())));
