@@ -95,6 +95,7 @@ final class BackupCommand extends ClusterCommand
         final List<HttpStatus.Answer> answers = ask(cluster.given().groups(1));
         if (!HttpStatus.learnGroupCount(cluster, answers))
         {
+            cluster.onSilence();
             throw noAnswer();
         }
         final List<ClientContext> groups = cluster.contextsOfKeys();

@@ -87,16 +87,21 @@ final class BridgeCommand
                     isHiding ? ClusterGateway.LeaderChanges.HIDDEN : ClusterGateway.LeaderChanges.TOLD))
             {
                 String told = "";
-                String advice = ADVICE + PORTS;
+                boolean wasAttached = false;
                 long attachedNs = System.nanoTime();
                 do
                 {
                     if (gateway.isAttached())
                     {
                         attachedNs = System.nanoTime();
-                        advice = ADVICE;
+                        wasAttached = true;
                     }
                     final boolean isLate = System.nanoTime() - attachedNs > cluster.timeoutNs();
+                    if (isLate && !wasAttached)
+                    {
+                        cluster.onSilence();
+                    }
+                    final String advice = wasAttached ? ADVICE : ADVICE + PORTS;
                     final String now = gateway.isAttached() ?
                         "the gateway serves " + gateway.sessionCount() + " clients at " + ingress :
                         "the gateway waits for the cluster at " + client.endpoints() + (isLate ? advice : "");
@@ -233,7 +238,7 @@ final class BridgeCommand
                 for (final int id : ids)
                 {
                     restore.restore(id, directory.resolve("node-" + id));
-                    made.put(Integer.toString(id), directory.resolve("node-" + id).toString());
+                    made.put(Integer.toString(id), directory.resolve("node-" + id).toAbsolutePath().toString());
                 }
                 return summary;
             }

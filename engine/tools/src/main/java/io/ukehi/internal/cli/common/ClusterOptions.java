@@ -63,6 +63,9 @@ public final class ClusterOptions
     /** 0 until it is known. */
     private int groupCount;
     private KeyRouter<Integer> router;
+    /** Describes the endpoints and their source, if the user has given none; otherwise null. */
+    private String defaultEndpoints;
+    private boolean hasReportedSilence;
 
     /** Sets what {@code --cluster-id} would. */
     public void clusterId(final long id)
@@ -207,9 +210,24 @@ public final class ClusterOptions
                 client.close();
                 if (!(isAmbiguous && ex instanceof ClientTimeoutException) || System.nanoTime() - deadlineNs >= 0)
                 {
+                    if (ex instanceof ClientTimeoutException)
+                    {
+                        onSilence();
+                    }
                     throw ex;
                 }
             }
+        }
+    }
+
+    /** No member answers at the endpoints of {@link #given()}. If those are a default, this says so, once. */
+    public void onSilence()
+    {
+        if (null != defaultEndpoints && !hasReportedSilence)
+        {
+            hasReportedSilence = true;
+            System.err.println("ukehi: no endpoints were given, so this command has tried " + defaultEndpoints +
+                ". Name other members with -e, or in UKEHI_CLIENT_ENDPOINTS");
         }
     }
 
@@ -256,8 +274,13 @@ public final class ClusterOptions
         {
             lendCertificate(context);
         }
-        else if (!local().applyTo(context))
+        else if (local().applyTo(context))
         {
+            defaultEndpoints = "those in the settings of this machine's member: " + context.endpoints();
+        }
+        else
+        {
+            defaultEndpoints = "the default ones, of \"ukehi dev\": " + DEV_ENDPOINTS;
             // The default addresses may belong to a single node, which is a cluster too.
             context.endpoints(DEV_ENDPOINTS).tellsEndpointCount(false);
         }
