@@ -104,7 +104,7 @@ class ClusterImportTest
             IntStream.range(0, 100).forEach(i -> client.send("keep " + "x".repeat(i * 50)));
             Stream.of("timer 1 3600000", "timer 2 4000", "loop 1", "count").forEach(client::send);
             cluster.await(() -> client.received.contains("count 103"));
-            assertRefused("has no snapshot", true);
+            assertRefused("has no snapshot of a service, and its member runs or was killed. Stop the running", true);
             final ConsensusModule.Context module = member.consensusModule().context();
             assertTrue((isLogLonger ? ClusterControl.ToggleState.SNAPSHOT : ClusterControl.ToggleState.SHUTDOWN)
                 .toggle(module.controlToggleCounter()));
@@ -164,6 +164,30 @@ class ClusterImportTest
         cluster.gateway(cluster.gatewayContext(0));
         cluster.await(client.cluster::isClosed);
         assertTrue(client.received.contains("CLOSED TIMEOUT"), "the client has waited for its own timeout");
+    }
+
+    @Test
+    void shouldAskForAStartWhenAStoppedMemberHasNoSnapshot() throws IOException
+    {
+        old = directory;
+        Files.createFile(Files.createDirectory(old.resolve("cluster")).resolve("recording.log"));
+        Files.createFile(Files.createDirectory(old.resolve("archive")).resolve("archive.catalog"));
+        assertRefused("has no snapshot of a service: start the cluster", true);
+    }
+
+    @Test
+    void shouldPrintAbsolutePathsWhenTheDirectoryIsRelative() throws IOException, InterruptedException
+    {
+        runOld(new ScriptedService(), false);
+        final Path output = directory.resolve("printed");
+        final int code = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
+            "-cp", System.getProperty("java.class.path"), "io.ukehi.cli.UkehiTool",
+            "bridge", "import", "old/cluster", "old/archive", "--members", cluster.members)
+            .directory(directory.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor();
+        final String printed = Files.readString(output);
+        assertEquals(0, code, printed);
+        assertTrue(printed.contains("member 1: " + directory.toRealPath().resolve("ukehi-data/node-1")), printed);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.aeron.cluster.codecs.SnapshotMarkerDecoder;
 import io.aeron.cluster.codecs.TimerDecoder;
 import io.aeron.cluster.service.ClusterClock;
 import io.ukehi.internal.aeron.AeronVersions;
+import io.ukehi.internal.aeron.ClusterDirectories;
 import io.ukehi.internal.backup.BackupFile;
 import io.ukehi.internal.os.OutputFile;
 import io.ukehi.internal.replica.FirstSnapshot;
@@ -71,8 +72,7 @@ public final class ClusterImport
     private ClusterImport(final Path clusterDirectory, final Path archiveDirectory, final Path scratch)
         throws IOException
     {
-        check(clusterDirectory, RecordingLog.RECORDING_LOG_FILE_NAME, "aeron.cluster.dir");
-        check(archiveDirectory, "archive.catalog", "aeron.archive.dir");
+        ClusterDirectories.check(clusterDirectory, archiveDirectory);
         // Aeron opens this file for writing.
         Files.write(scratch.resolve(RecordingLog.RECORDING_LOG_FILE_NAME),
             Files.readAllBytes(clusterDirectory.resolve(RecordingLog.RECORDING_LOG_FILE_NAME)));
@@ -82,10 +82,10 @@ public final class ClusterImport
             final List<RecordingLog.Entry> services = log.entries().stream().filter(entry -> null != snapshot &&
                 entry.isValid && RecordingLog.ENTRY_TYPE_SNAPSHOT == entry.type && entry.serviceId >= 0 &&
                 entry.logPosition == snapshot.logPosition).toList();
+            final long logId = log.findLastTermRecordingId();
             if (services.isEmpty())
             {
-                throw new IllegalStateException(clusterDirectory + " has no snapshot of a service: start the " +
-                    "cluster, and stop it with \"ClusterTool DIRECTORY shutdown\"");
+                throw noSnapshot(clusterDirectory, logId >= 0 && Recording.find(archiveDirectory, logId).stop() < 0);
             }
             if (services.stream().anyMatch(entry -> entry.serviceId > 0))
             {
@@ -93,20 +93,19 @@ public final class ClusterImport
             }
             ofModule = Recording.find(archiveDirectory, snapshot.recordingId);
             ofService = Recording.find(archiveDirectory, services.getLast().recordingId);
-            final long logId = log.findLastTermRecordingId();
             final long end = logId < 0 ? snapshot.logPosition : Recording.find(archiveDirectory, logId).stop();
             discardedBytes = end < 0 ? -1 : Math.max(0, end - snapshot.logPosition);
         }
     }
 
-    private static void check(final Path directory, final String file, final String property) throws IOException
+    /** @param isLogOpen whether the archive has not stopped the recording of the log. */
+    private static IllegalStateException noSnapshot(final Path clusterDirectory, final boolean isLogOpen)
     {
-        if (Files.notExists(directory.resolve(file)))
-        {
-            throw new IllegalArgumentException(directory + " has no " + file + ": name the member's " + property);
-        }
-        // Says if the file cannot be read, before Aeron's classes fail with it.
-        Files.newInputStream(directory.resolve(file)).close();
+        return new IllegalStateException(clusterDirectory + " has no snapshot of a service" + (isLogOpen ?
+            ", and its member runs or was killed. Stop the running cluster with \"ClusterTool DIRECTORY shutdown\" " +
+            "at its leader, which takes a snapshot. To try the import while the cluster runs, use \"ClusterTool " +
+            "DIRECTORY snapshot\" instead, and add --discard-log. A killed cluster must be started first" :
+            ": start the cluster, and stop it with \"ClusterTool DIRECTORY shutdown\""));
     }
 
     /**

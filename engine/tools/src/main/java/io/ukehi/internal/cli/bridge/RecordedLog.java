@@ -6,6 +6,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.ukehi.internal.aeron.ClusterDirectories;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,8 +46,7 @@ final class RecordedLog
     RecordedLog(final Path clusterDirectory, final Path archiveDirectory, final Path scratch) throws IOException
     {
         this.archiveDirectory = archiveDirectory;
-        check(clusterDirectory, RecordingLog.RECORDING_LOG_FILE_NAME, "aeron.cluster.dir");
-        check(archiveDirectory, "archive.catalog", "aeron.archive.dir");
+        ClusterDirectories.check(clusterDirectory, archiveDirectory);
         Files.write(scratch.resolve(RecordingLog.RECORDING_LOG_FILE_NAME),
             Files.readAllBytes(clusterDirectory.resolve(RecordingLog.RECORDING_LOG_FILE_NAME)));
         final List<Descriptor> found = new ArrayList<>();
@@ -74,15 +74,6 @@ final class RecordedLog
         hasSeveralServices = entries.stream().anyMatch(entry -> entry.serviceId > 0);
         snapshotPositions = entries.stream().mapToLong(entry -> entry.logPosition)
             .filter(position -> position >= start).distinct().sorted().toArray();
-    }
-
-    private static void check(final Path directory, final String file, final String property) throws IOException
-    {
-        if (Files.notExists(directory.resolve(file)))
-        {
-            throw new IllegalArgumentException(directory + " has no " + file + ": name the member's " + property);
-        }
-        Files.newInputStream(directory.resolve(file)).close();
     }
 
     /** @param from the start of the log, or the position of a later snapshot. */
