@@ -2,6 +2,8 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.internal.os.FreePorts;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,6 +79,11 @@ class BridgeCheckCommandTest
         }
     }
 
+    private String noSession()
+    {
+        return "no-messages: no client has opened a session at the gateway, which listens at " + ingress.substring(2);
+    }
+
     private static List<String> texts(final JSONObject report, final String level)
     {
         final JSONArray findings = report.getJSONArray("findings");
@@ -102,10 +109,64 @@ class BridgeCheckCommandTest
     void shouldFailAndQuoteTheClientWhenNoMessageReachesTheService() throws Exception
     {
         final JSONObject report = failedCheck("Tally", List.of("sh", "-c", "echo no such host; exit 3"));
-        assertEquals(List.of("no-messages: no message of a client has reached the service"), texts(report, "problem"));
+        assertEquals(List.of(noSession()), texts(report, "problem"));
         assertEquals(List.of("client: the client has ended with the code 3. Its output ends with:\nno such host"),
             texts(report, "note"));
         assertFalse(report.getBoolean("isRestoreShown"));
+        for (final Object finding : report.getJSONArray("findings"))
+        {
+            final String remedy = ((JSONObject)finding).getString("remedy");
+            assertTrue(remedy.contains("ingressEndpoints") && !remedy.contains("restart"), remedy);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldNameThePortAndQuoteNoErrorOfAeronWhenThePortIsInUse() throws Exception
+    {
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
+        {
+            final String endpoint = "localhost:" + taken.getLocalPort();
+            assertEquals(List.of("ukehi: the gateway cannot listen at " + endpoint + ", because that port is in " +
+                "use. Stop the Aeron Cluster or the gateway that listens there, or give --ingress and the client " +
+                "another port"), Tool.run(1, "bridge", "check", "--service", FIXTURES + "Tally", "--ingress", endpoint,
+                "--", "true").lines().filter(line -> !line.startsWith("phase ")).toList());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldEndAsForWrongUsageWhenTheClientCannotBeStarted()
+    {
+        final String printed = Tool.run(2, "bridge", "check", "--service", FIXTURES + "Tally", "--ingress", ingress,
+            "--", directory.resolve("missing").toString());
+        assertTrue(printed.contains("the client cannot be started"), printed);
+    }
+
+    @Test
+    void shouldShowWhereTheTwoDashesBelongWhenTheClientHasOptions()
+    {
+        final String start = "bridge check --service X --ingress " + ingress;
+        assertEquals("ukehi: -jar is no option of \"ukehi bridge check\". Put \"--\" before the command that it " +
+            "belongs to: ukehi bridge check ... -- java -jar client.jar",
+            Tool.run(2, (start + " java -jar client.jar").split(" ")).strip());
+        assertFalse(Tool.run(2, (start + " --phaze 1 client").split(" ")).contains("before the command"));
+    }
+
+    @Test
+    void shouldSayThatTheDirectoriesAreSwapped() throws IOException
+    {
+        final Path cluster = Files.createDirectory(directory.resolve("cluster"));
+        final Path archive = Files.createDirectory(directory.resolve("archive"));
+        Files.createFile(cluster.resolve("recording.log"));
+        Files.createFile(archive.resolve("archive.catalog"));
+        final String wanted = "ukehi: the directories are swapped: name the cluster directory " + cluster +
+            " first, and then the archive directory " + archive;
+        final String checked = Tool.run(
+            2, "bridge", "check", "--service", FIXTURES + "Tally", "--log", archive.toString(), cluster.toString());
+        assertEquals(wanted, checked.strip());
+        assertEquals(wanted, Tool.run(1, "bridge", "import", archive.toString(), cluster.toString(), "--backup",
+            directory.resolve("backup").toString()).strip());
     }
 
     @Tag("long")
@@ -113,8 +174,7 @@ class BridgeCheckCommandTest
     @Timeout(60)
     void shouldEndWhenAShutdownHookOfTheServiceDoesNot() throws Exception
     {
-        assertEquals(List.of("no-messages: no message of a client has reached the service"),
-            texts(failedCheck("Tallies$Lingering", List.of("true")), "problem"));
+        assertEquals(List.of(noSession()), texts(failedCheck("Tallies$Lingering", List.of("true")), "problem"));
     }
 
     @Tag("long")
@@ -133,9 +193,10 @@ class BridgeCheckCommandTest
         "--service X --log a b --limit 0                   | 2 | are at least 1",
         "--service X --log a b --time-unit seconds         | 2 | --time-unit is milliseconds",
         "--service X --log a b --app-version 1.x           | 2 | --app-version is",
-        "--service X --log a b                             | 1 | UKEHI_CLASSPATH",
-        "--service java.lang.String --log a b              | 1 | neither a ClusteredService nor a Supplier",
-        "--service io.ukehi.internal.cli.bridge.Tally --log a b | 1 | name the member's aeron.cluster.dir"})
+        "--service X --log a b                             | 2 | UKEHI_CLASSPATH",
+        "--service X --ingress 9002 -- c                   | 2 | --ingress is 0=HOST:PORT",
+        "--service java.lang.String --log a b              | 2 | neither a ClusteredService nor a Supplier",
+        "--service io.ukehi.internal.cli.bridge.Tally --log a b | 2 | name the member's aeron.cluster.dir"})
     void shouldSayWhatToChangeWhenAnArgumentIsWrong(final String arguments, final int code, final String remedy)
     {
         final String printed = Tool.run(code, ("bridge check " + arguments).split(" "));

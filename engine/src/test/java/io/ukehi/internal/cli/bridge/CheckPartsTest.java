@@ -4,10 +4,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -50,6 +52,19 @@ class CheckPartsTest
             }
         }));
         ended.await();
+    }
+
+    @Test
+    void shouldQuoteTheClientsExceptionAndCutNoWord(@TempDir final Path directory) throws Exception
+    {
+        final Path file = directory.resolve("output");
+        final String frame = "\tat io.aeron.cluster.client.AeronCluster.connect(AeronCluster.java:1)";
+        final String message = "TimeoutException: 0=host:9002\n";
+        Files.writeString(file, "noise\n".repeat(20_000) + message + (frame + "\n").repeat(40));
+        assertEquals("noise\n".repeat(8) + message + frame, OutputTail.of(file));
+
+        Files.writeString(file, "eleven.long ".repeat(10_000));
+        assertEquals(Set.of("...", "eleven.long"), Set.copyOf(List.of(OutputTail.of(file).split(" "))));
     }
 
     @Test

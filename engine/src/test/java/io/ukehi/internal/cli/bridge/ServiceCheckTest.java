@@ -117,6 +117,7 @@ class ServiceCheckTest
         final CheckReport report = report(Tallies.Good.class);
         assertEquals(1, report.findings.size(), report::toString);
         assertFound(report, Verdict.NOT_CHECKED, "opened sessions anew.*Such sessions: 1");
+        assertTrue(report.toString().contains("run the check with your client too, with --ingress"), report::toString);
         assertEquals(RecordedCluster.MESSAGE_COUNT, report.coverage.messages());
         assertEquals(2, report.coverage.restores());
         assertEquals(3, report.coverage.snapshotPositions());
@@ -267,6 +268,7 @@ class ServiceCheckTest
         assertFound(report, Verdict.ONLY_AS_LEADER, "only the leader sends \"-+\" \\(from byte 0 of 106");
         assertFound(report, Verdict.LEADER_DECIDES, "only the leader sets timer 1");
         assertFound(report, Verdict.IGNORES_SESSIONS, "clientSessions");
+        assertTrue(report.toString().contains("rebuild that in onStart"), report::toString);
         assertFound(report, Verdict.NOT_CHECKED, "none has fired");
     }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     name = "check",
     description = "Runs a ClusteredService on three members in this process, through snapshots, restarts and changes " +
         "of the leader. Reports what differs between the members, and what the service uses that Ukehi lacks. Exits " +
-        "with 1 if there is a problem.")
+        "with 1 if there is a problem, and with 2 if an argument is wrong.")
 final class BridgeCheckCommand implements Callable<Integer>
 {
     /** Leaves time to remove the files of a check that has not ended. */
@@ -138,6 +138,13 @@ final class BridgeCheckCommand implements Callable<Integer>
             }
             code.complete(report.isPassed() ? 0 : 1);
             return code.join();
+        }
+        catch (final IllegalArgumentException unfit)
+        {
+            // The code 1 would tell a script that the service has a problem. The help would only hide the message.
+            System.err.println("ukehi: " + unfit.getMessage());
+            code.complete(spec.exitCodeOnInvalidInput());
+            return spec.exitCodeOnInvalidInput();
         }
         finally
         {

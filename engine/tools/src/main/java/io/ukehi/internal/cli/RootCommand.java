@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.OutcomeUnknownException;
 import io.ukehi.client.UkehiClientException;
 import io.ukehi.internal.cli.common.ClusterOptions;
+import io.ukehi.internal.cli.common.MissingClass;
 import io.ukehi.internal.cli.kv.CasCommand;
 import io.ukehi.internal.cli.kv.DeleteCommand;
 import io.ukehi.internal.cli.kv.ExportCommand;
@@ -160,8 +161,7 @@ final class RootCommand
     {
         final Optional<Throwable> missing = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
             .limit(MAX_CAUSES).filter(ClassNotFoundException.class::isInstance).findFirst();
-        missing.ifPresent(cause -> commandLine.getErr().println("ukehi: the class " + cause.getMessage() +
-            " was not found. Check its full name, and add its jar or directory to UKEHI_CLASSPATH"));
+        missing.ifPresent(cause -> commandLine.getErr().println("ukehi: " + MissingClass.explain(cause.getMessage())));
         return missing.isPresent();
     }
 
@@ -197,8 +197,12 @@ final class RootCommand
         final CommandLine.IParameterExceptionHandler usage)
         throws Exception
     {
-        final int code = usage.handleParseException(ex, args);
         final CommandLine command = ex.getCommandLine();
+        if (reportMissingDashes(command, List.of(args)))
+        {
+            return command.getCommandSpec().exitCodeOnInvalidInput();
+        }
+        final int code = usage.handleParseException(ex, args);
         // Picocli may report a missing value, because it took the value for an option.
         final List<String> unmatched = command.getUnmatchedArguments();
         if (!unmatched.isEmpty() && unmatched.get(0).startsWith("-") &&
@@ -208,6 +212,24 @@ final class RootCommand
                 command.getCommandSpec().qualifiedName() + " ... -- " + unmatched.get(0));
         }
         return code;
+    }
+
+    /** Returns whether an unknown option follows the name of a program that the command is to run. */
+    private static boolean reportMissingDashes(final CommandLine command, final List<String> args)
+    {
+        final List<String> unmatched = command.getUnmatchedArguments();
+        final int program = command.getCommandSpec().positionalParameters().stream()
+            .filter(parameter -> "COMMAND".equals(parameter.paramLabel()) && parameter.isMultiValue())
+            .flatMap(parameter -> parameter.originalStringValues().stream()).findFirst().map(args::indexOf).orElse(-1);
+        if (program < 0 || unmatched.isEmpty() || args.contains("--") || args.indexOf(unmatched.getFirst()) < program)
+        {
+            return false;
+        }
+        final String name = command.getCommandSpec().qualifiedName();
+        command.getErr().println("ukehi: " + unmatched.getFirst() + " is no option of \"" + name + "\". Put \"--\" " +
+            "before the command that it belongs to: " + name + " ... -- " +
+            String.join(" ", args.subList(program, args.size())));
+        return true;
     }
 
     /** Prints the failure of a command that ran without picocli, as picocli would. Returns the exit code. */

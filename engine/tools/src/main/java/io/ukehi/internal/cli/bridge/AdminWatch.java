@@ -1,10 +1,7 @@
 package io.ukehi.internal.cli.bridge;
 
 import io.aeron.Aeron;
-import io.aeron.ChannelUri;
-import io.aeron.CommonContext;
 import io.aeron.Subscription;
-import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.codecs.AdminRequestDecoder;
 import io.aeron.cluster.codecs.MessageHeaderDecoder;
@@ -52,28 +49,12 @@ final class AdminWatch implements AutoCloseable
                     new Aeron.Context().aeronDirectoryName(ingress.aeronDirectoryName()).errorHandler(this::onError));
             }
             subscription = Objects.requireNonNullElse(ownClient, ingress.aeron())
-                .addSubscription(channel(), ingress.ingressStreamId());
+                .addSubscription(Ingress.channel(ingress).toString(), ingress.ingressStreamId());
         }
         catch (final AeronException ex)
         {
             onError(ex);
         }
-    }
-
-    /** A media driver lets subscriptions share an endpoint only if their parameters agree. */
-    private String channel()
-    {
-        final ChannelUri channel = ChannelUri.parse(Objects.requireNonNullElse(ingress.ingressChannel(), "aeron:udp"));
-        if (channel.isUdp())
-        {
-            final ClusterMember gateway =
-                ClusterMember.findMember(ClusterMember.parse(ingress.clusterMembers()), ingress.clusterMemberId());
-            channel.put(CommonContext.ENDPOINT_PARAM_NAME,
-                channel.get(CommonContext.ENDPOINT_PARAM_NAME, gateway.ingressEndpoint()));
-            channel.put(CommonContext.REJOIN_PARAM_NAME, "false");
-            channel.put(CommonContext.RELIABLE_STREAM_PARAM_NAME, "true");
-        }
-        return channel.toString();
     }
 
     private void onError(final Throwable error)

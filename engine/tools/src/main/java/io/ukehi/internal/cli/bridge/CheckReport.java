@@ -64,7 +64,7 @@ public final class CheckReport
         output.print(toString(), "isPassed", isPassed(), "isRestoreShown", isRestoreShown(),
             "findings", findings.stream().map(item -> Output.object(
                 "level", item.verdict().isProblem ? "problem" : "note", "kind", item.verdict().label(),
-                "text", item.text(), "line", item.line(), "remedy", item.verdict().remedy)).toList(),
+                "text", item.text(), "line", item.line(), "remedy", item.remedy())).toList(),
             "phases", coverage.phases, "messages", coverage.messages, "sessions", coverage.sessions,
             "timers", coverage.timers, "ownMessages", coverage.ownMessages,
             "terms", coverage.terms, "starts", coverage.starts,
@@ -80,7 +80,7 @@ public final class CheckReport
         {
             text.append(item.verdict().isProblem ? "PROBLEM " : "NOTE ").append(item.verdict().label()).append(": ")
                 .append(item.text().replace("\n", "\n    ")).append(null == item.line() ? "" : "\n  at " + item.line())
-                .append("\n  ").append(item.verdict().remedy).append(".\n\n");
+                .append("\n  ").append(item.remedy()).append(".\n\n");
         }
         return escaped(text) + String.format(Locale.ROOT, """
             What was run: phases %d of %d, messages of clients %d, sessions %d, fired timers %d, messages of the \

@@ -5,9 +5,6 @@ import io.aeron.cluster.ConsensusModule;
 import io.ukehi.bridge.ClusterGateway;
 import io.ukehi.internal.cli.common.MarkedProcesses;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +15,6 @@ import org.agrona.CloseHelper;
 final class ClientProgram extends Workload
 {
     private static final long GRACE_MS = 1000;
-    private static final int TAIL_LENGTH = 600;
 
     private final ConsensusModule.Context ingress;
     private final List<String> command;
@@ -28,6 +24,7 @@ final class ClientProgram extends Workload
     private Path output;
     private AdminWatch adminWatch;
     private MarkedProcesses running;
+    private boolean haveSessionsEnded;
 
     ClientProgram(final ConsensusModule.Context ingress, final List<String> command, final Duration phase)
     {
@@ -68,8 +65,7 @@ final class ClientProgram extends Workload
         if (null == running || !(isAlive() && isMet(phase, hasSent) && hasSent.getAsBoolean()))
         {
             end();
-            running = new MarkedProcesses(
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()));
+            start();
             if (!isMet(observations.settings.timeout(), hasSent))
             {
                 report("the client has sent nothing for " + observations.settings.timeout().toSeconds() + " s");
@@ -82,6 +78,20 @@ final class ClientProgram extends Workload
             end();
             // Its last messages may still be in the gateway.
             waiter.isMet(phase, hasSent, () -> 0);
+        }
+    }
+
+    private void start()
+    {
+        try
+        {
+            running = new MarkedProcesses(
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()));
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalArgumentException("the client cannot be started. After \"--\", name a program, and " +
+                "then each of its arguments as a word of its own: " + ex.getMessage(), ex);
         }
     }
 
@@ -98,18 +108,38 @@ final class ClientProgram extends Workload
 
     private void report(final String text)
     {
-        String tail;
-        try (InputStream in = Files.newInputStream(output))
+        final String tail = OutputTail.of(output);
+        observations.findings.addWithRemedy(
+            Verdict.CLIENT, text, text + (tail.isEmpty() ? "" : ". Its output ends with:\n" + tail), remedy());
+    }
+
+    private String remedy()
+    {
+        if (!observations.hasOpenedSession)
         {
-            in.skipNBytes(Math.max(0, Files.size(output) - TAIL_LENGTH));
-            tail = new String(in.readNBytes(TAIL_LENGTH), StandardCharsets.UTF_8).strip();
+            return "The client has never connected. See whether its output names other ingressEndpoints than " +
+                Ingress.place(ingress) + ", or another cause";
         }
-        catch (final IOException ex)
+        return Verdict.CLIENT.remedy +
+            (haveSessionsEnded ? ". It must connect again after the restart of all members" : "");
+    }
+
+    @Override
+    void reportNoMessages()
+    {
+        if (observations.hasOpenedSession)
         {
-            tail = ex.toString();
+            observations.findings.addWithRemedy(Verdict.NO_MESSAGES, Verdict.NO_MESSAGES,
+                "the client has opened a session, but no message has reached the service",
+                "Let the client send a message, or raise --timeout if it needs more time for the first one");
         }
-        observations.findings.add(
-            Verdict.CLIENT, text, text + (tail.isEmpty() ? "" : ". Its output ends with:\n" + tail), null);
+        else
+        {
+            observations.findings.addWithRemedy(Verdict.NO_MESSAGES, Verdict.NO_MESSAGES,
+                "no client has opened a session at the gateway, which listens at " + Ingress.place(ingress),
+                "Give --ingress the same hosts and ports that the client has as its ingressEndpoints. If they are " +
+                "the same, run the client's command by itself to see whether it tries to connect");
+        }
     }
 
     private void end() throws InterruptedException
@@ -132,6 +162,7 @@ final class ClientProgram extends Workload
     void onSessionsEnded()
     {
         // The program learns that by itself, as it would in production.
+        haveSessionsEnded = true;
     }
 
     @Override

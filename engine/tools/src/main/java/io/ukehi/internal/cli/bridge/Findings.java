@@ -12,7 +12,7 @@ final class Findings
     private static final int LIMIT_OF_VERDICT = 10;
 
     /** @param line where in the service's source; null if unknown. */
-    record Item(Verdict verdict, String text, String line)
+    record Item(Verdict verdict, String text, String line, String remedy)
     {
     }
 
@@ -29,11 +29,22 @@ final class Findings
     }
 
     /** Adds a finding, unless there is one with that verdict and an equal cause. */
-    synchronized void add(final Verdict verdict, final Object cause, final String text, final String line)
+    void add(final Verdict verdict, final Object cause, final String text, final String line)
     {
-        if (items.keySet().stream().filter(key -> verdict == key.verdict).count() < LIMIT_OF_VERDICT)
+        add(cause, new Item(verdict, text, line, verdict.remedy));
+    }
+
+    /** Likewise, for a cause that has a remedy of its own and no line. */
+    void addWithRemedy(final Verdict verdict, final Object cause, final String text, final String remedy)
+    {
+        add(cause, new Item(verdict, text, null, remedy));
+    }
+
+    private synchronized void add(final Object cause, final Item item)
+    {
+        if (items.keySet().stream().filter(key -> item.verdict == key.verdict).count() < LIMIT_OF_VERDICT)
         {
-            items.putIfAbsent(new Key(verdict, cause), new Item(verdict, text, line));
+            items.putIfAbsent(new Key(item.verdict, cause), item);
         }
     }
 

@@ -66,9 +66,10 @@ final class LogReplay extends Workload
         final FirstState first = waiter.runUntilStopped(
             () -> FirstState.importOldest(clusterDirectory, archiveDirectory, log, observations.directory));
         observations.firstState = first;
-        observations.findings.add(Verdict.NOT_CHECKED, RecordedLog.class, "the log is purged before position " +
-            log.start + ", so all members begin with the snapshot at position " + first.position() +
-            ". What that snapshot has left out is missing on all of them alike", null);
+        observations.findings.addWithRemedy(Verdict.NOT_CHECKED, RecordedLog.class,
+            "the log is purged before position " + log.start + ", so all members begin with the snapshot at position " +
+            first.position() + ". What that snapshot has left out is missing on all of them alike",
+            "To begin with an empty service, name a log that is not purged, or run your client with --ingress");
         return first.position();
     }
 
@@ -96,8 +97,9 @@ final class LogReplay extends Workload
                 else if (isOfClient(entry) && ++total > limit)
                 {
                     total = limit;
-                    findings.add(Verdict.NOT_CHECKED, LogReplay.class,
-                        "the log goes on after the first " + limit + " messages, which is --limit", null);
+                    findings.addWithRemedy(Verdict.NOT_CHECKED, LogReplay.class,
+                        "the log goes on after the first " + limit + " messages, which is --limit",
+                        "Raise --limit if the later messages reach other code of the service");
                     return;
                 }
             }
@@ -170,6 +172,12 @@ final class LogReplay extends Workload
     }
 
     @Override
+    void reportNoMessages()
+    {
+        observations.findings.add(Verdict.NO_MESSAGES, "no message of a client has reached the service", null);
+    }
+
+    @Override
     void noteGaps()
     {
         final long lostCount = sentCount - observations.messageCount();
@@ -180,9 +188,12 @@ final class LogReplay extends Workload
         }
         if (sessions.reopenedCount > 0)
         {
-            observations.findings.add(Verdict.NOT_CHECKED, ReplayedSessions.class, "the check has opened sessions " +
-                "anew without their earlier messages, such as a logon, so the service may have refused their later " +
-                "ones. Such sessions: " + sessions.reopenedCount, null);
+            observations.findings.addWithRemedy(Verdict.NOT_CHECKED, ReplayedSessions.class,
+                "the check has opened sessions anew without their earlier messages, such as a logon, so the service " +
+                "may have refused their later ones. Such sessions: " + sessions.reopenedCount,
+                "That is expected, because the restart in phase 6 ends all sessions. If the service needs no first " +
+                "message in a session, nothing is missing. Otherwise run the check with your client too, with " +
+                "--ingress, so that the client logs on again");
             if (!hasUsedWholeSession)
             {
                 observations.findings.add(Verdict.RESTORE_NOT_SHOWN, ReplayedSessions.class, "all messages after the " +

@@ -22,6 +22,8 @@ final class Observations
     /** From the call of {@code onTakeSnapshot} for a node until that service's next event. */
     volatile boolean isTakingSnapshot;
     volatile boolean hasSnapshotFailed;
+    /** Whether any client has connected. */
+    volatile boolean hasOpenedSession;
     /** The state with which all members begin; null if they begin empty. */
     volatile FirstState firstState;
     /** Of the recorded sessions, by their ids. A member finds those that are open in the first state. */

@@ -87,6 +87,7 @@ final class ObservedService implements ClusteredService
     @Override
     public void onSessionOpen(final ClientSession session, final long time)
     {
+        observations.hasOpenedSession = true;
         event("onSessionOpen", Event.Kind.OPEN, session.id(),
             () -> service.onSessionOpen(cluster.observed(session), time));
     }

@@ -55,7 +55,7 @@ final class Phases
         work();
         if (0 == observations.messageCount())
         {
-            observations.findings.add(Verdict.NO_MESSAGES, "no message of a client has reached the service", null);
+            workload.reportNoMessages();
             endedCount++;
             return;
         }
@@ -128,9 +128,16 @@ final class Phases
         Members.ALL.forEach(members::start);
         // The reference follows, so that it shows what a follower does.
         members.lead(Members.CONTROL);
-        gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
-            Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
-            members.clientSettings(), workload.leaderChanges());
+        try
+        {
+            gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
+                Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
+                members.clientSettings(), workload.leaderChanges());
+        }
+        catch (final IllegalStateException ex)
+        {
+            throw Ingress.explain(ingress, ex);
+        }
         waiter.await("the gateway to reach the members", gateway::isAttached);
     }
 

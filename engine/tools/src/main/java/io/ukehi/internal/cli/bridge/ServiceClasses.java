@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli.bridge;
 
 import io.aeron.cluster.service.ClusteredService;
+import io.ukehi.internal.cli.common.MissingClass;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
@@ -130,8 +131,7 @@ final class ServiceClasses extends ClassLoader
         }
         catch (final ClassNotFoundException | NoClassDefFoundError ex)
         {
-            throw new IllegalArgumentException("the class " + ex.getMessage() + " is not on the class path: name the " +
-                "jars and directories of the service and its libraries in UKEHI_CLASSPATH", ex);
+            throw new IllegalArgumentException(MissingClass.explain(ex.getMessage().replace('/', '.')), ex);
         }
         catch (final NoSuchMethodException ex)
         {

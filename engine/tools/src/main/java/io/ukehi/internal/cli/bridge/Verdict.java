@@ -3,13 +3,13 @@ package io.ukehi.internal.cli.bridge;
 import java.util.EnumSet;
 import java.util.Locale;
 
-/** The kinds of findings, each with its remedy. Problems come first, and make the check fail. */
+/** The kinds of findings, each with its usual remedy. Problems come first, and make the check fail. */
 enum Verdict
 {
     HANGS(true, "Let each callback return. If the service only needs more time, raise --timeout. A member that " +
         "stops waits 20 s at most"),
     INCOMPLETE(true, "Remove the cause, and run the check again. On a slow machine, raise --timeout"),
-    NO_MESSAGES(true, "Let the client connect to the endpoints of --ingress and send, or name a log with messages"),
+    NO_MESSAGES(true, "Name the directories of a member whose log has messages of clients"),
     DIFFERS_WITHOUT_RESTORE(true, "Use only the events and cluster.time(): no local clock, randomness, identity " +
         "hash code, file or other thread. Neither the state nor the content of a message may depend on the role or " +
         "the member's id"),
@@ -36,14 +36,16 @@ enum Verdict
         "at onNewLeader. Keep the gateway's default, and do not use --hide-leader-changes"),
     LEADERS_DIFFER(false, "That is allowed, because only the leader sends these messages. But they cannot show " +
         "whether the snapshot is whole. Let them depend only on the events to have that checked"),
-    IGNORES_SESSIONS(false, "If the service keeps anything for each session, do not use ServiceBridge.keepSessions()"),
+    IGNORES_SESSIONS(false, "If the service keeps nothing for each session, change nothing. If it keeps something, " +
+        "such as a list of sessions, rebuild that in onStart from cluster.clientSessions(). Until then, do not use " +
+        "ServiceBridge.keepSessions()"),
     LEADER_DECIDES(false, "That works as on Aeron Cluster: the leader decides, and what is pending is lost with it. " +
         "Let a new leader make up for it in onNewLeadershipTermEvent"),
     MESSAGE_ORDER(false, "Each session gets the same messages. Use a fixed order before you use the gateway's " +
         "--hide-leader-changes, which needs the same order on all members"),
     WARNING(false, "A member goes on after a warning. See whether its cause would arise in production"),
     SNAPSHOT_ORDER(false, "That is harmless unless the service's behaviour depends on that order"),
-    CLIENT(false, "Check that the client does what you expect. It must connect again after a restart of all members"),
+    CLIENT(false, "Check that the client does what you expect"),
     NOT_CHECKED(false, "Check this in another way, or change the run so that it is covered");
 
     final boolean isProblem;

@@ -42,6 +42,9 @@ public abstract class Workload
     /** All members have stopped, so the sessions are gone. */
     abstract void onSessionsEnded();
 
+    /** The first round has brought the service no message. Reports why. */
+    abstract void reportNoMessages();
+
     /** All phases have ended. Reports what the work has left out. */
     abstract void noteGaps();
 
