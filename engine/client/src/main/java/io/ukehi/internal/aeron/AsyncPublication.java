@@ -31,6 +31,7 @@ public final class AsyncPublication implements Outlet
     private static final int TERM_WINDOW_LENGTH = Configuration.publicationTermWindowLength();
 
     private final Aeron aeron;
+    private final CountersReader counters;
     private final String channel;
     private final int streamId;
     private final BufferClaim claim = new BufferClaim();
@@ -44,6 +45,7 @@ public final class AsyncPublication implements Outlet
     public AsyncPublication(final Aeron aeron, final String channel, final int streamId)
     {
         this.aeron = aeron;
+        counters = aeron.countersReader();
         this.channel = channel;
         this.streamId = streamId;
         final long mtu = mtu();
@@ -161,15 +163,16 @@ public final class AsyncPublication implements Outlet
 
     /**
      * The driver of Aeron 1.51 gives a new publication the socket of the last one to the same address, even while it is
-     * closing that socket. Such a publication never connects. Only the freed counter of its channel shows that.
+     * closing that socket. Such a publication never connects. Only the counter of its channel shows that: it is free,
+     * or belongs to something newer.
      */
     private boolean hasLostItsSocket()
     {
         final int id = publication.channelStatusId();
-        final CountersReader counters = aeron.countersReader();
         return ChannelEndpointStatus.NO_ID_ALLOCATED != id &&
             (CountersReader.RECORD_ALLOCATED != counters.getCounterState(id) ||
-            AeronCounters.DRIVER_SEND_CHANNEL_STATUS_TYPE_ID != counters.getCounterTypeId(id));
+            AeronCounters.DRIVER_SEND_CHANNEL_STATUS_TYPE_ID != counters.getCounterTypeId(id) ||
+            counters.getCounterRegistrationId(id) > publication.registrationId());
     }
 
     /** Whether it takes a message now. Aeron takes one of any length as long as its window has a byte left. */
