@@ -127,7 +127,7 @@ final class ClusterLink implements PushListener
                 return 1;
             }
         }
-        if (isSettlingDue && askForEcho())
+        if (isAttached && isSettlingDue && askForEcho())
         {
             isSettlingDue = false;
             settlingEcho = askedEchoes;

@@ -39,6 +39,9 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     /** A client that has waited so long for the cluster is sent to another gateway. */
     private static final long REDIRECT_NS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A client that sends without a pause hears of a new leader so much later. */
+    private static final long DRAIN_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     /** Connections beyond the limit of sessions, to tell clients that they are refused. */
     private static final int SPARE_CONNECTIONS = 64;
 
@@ -63,6 +66,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     private long lastProvisionalId = GatewayProtocol.TAKEN_OVER;
     private int redirectId;
     private boolean isWaitingForClient;
+    /** When the last list of sessions came. */
+    private long listedNs;
     private long nowNs;
     /** Of the message that is being read. */
     private int imageId;
@@ -197,18 +202,13 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         {
             return true;
         }
-        if (session.isFenced)
-        {
-            // The client sends again what is unanswered when it hears of the leader, so this must not run later.
-            session.activeNs = nowNs;
-            return true;
-        }
+        session.hasSent = true;
         if (in.capacity() > parts.client.maxCommandLength())
         {
             drop(session, "a message of " + in.capacity() + " bytes is longer than ukehi.max.command.length");
             return true;
         }
-        if (session.isSlow() || !link.offer(in, 0, in.capacity()))
+        if (session.isSlow() || session.isFenced || !link.offer(in, 0, in.capacity()))
         {
             heldUpNs.put(imageId, nowNs);
             session.activeNs = session.isSlow() ? session.activeNs : nowNs;
@@ -420,7 +420,11 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     @Override
     public void onListBegin()
     {
-        sessions.forEach(session -> session.isConfirmed = false);
+        for (final GatewaySession session : sessions)
+        {
+            session.isConfirmed = false;
+            session.isFenced = false;
+        }
     }
 
     @Override
@@ -443,6 +447,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         if (sessions.stream().anyMatch(GatewaySession::isChangingTerm))
         {
+            listedNs = nowNs;
             link.settle();
         }
     }
@@ -484,6 +489,14 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             session.begin(index, nowNs);
             session.sendEvent(EventCode.OK, memberId, "");
         }
+        else if (isTakenOver && State.OPEN == session.state && session.term > 0)
+        {
+            // Further greetings may be in flight, and the client should hear of them all in one event.
+            session.nextTerm = index;
+            session.isFenced = true;
+            session.activeNs = nowNs;
+            link.settle();
+        }
         else if (isTakenOver && State.OPEN == session.state)
         {
             session.tellOfLeader(index, nowNs);
@@ -500,8 +513,9 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
     }
 
     /**
-     * Clients hear of a new leader after two round trips. During the first, the messages that have waited for a leader
-     * go on. During the second, the last of them run, so that none runs after the news.
+     * A client hears of a new leader in two steps. First its messages that have waited for a leader go on, until a
+     * round trip passes without one. Then the gateway holds further ones back until the last has run, because a client
+     * sends again what is unanswered when it hears the news.
      */
     @Override
     public void onSettled()
@@ -514,7 +528,8 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             }
             else if (session.isChangingTerm())
             {
-                session.isFenced = true;
+                session.isFenced = !session.hasSent || nowNs - listedNs > DRAIN_NS;
+                session.hasSent = false;
                 link.settle();
             }
         }

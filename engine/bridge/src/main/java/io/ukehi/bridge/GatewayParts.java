@@ -160,8 +160,16 @@ final class GatewayParts implements AutoCloseable
         }
         catch (final AeronException ex)
         {
-            throw new IllegalStateException("the gateway cannot listen at " + channel + ". Check the address, and " +
-                "that Aeron Cluster or another gateway does not use it: " + ex.getMessage(), ex);
+            // A media driver passes the reason on only as text.
+            if (String.valueOf(ex.getMessage()).contains("Address already in use"))
+            {
+                throw new IllegalStateException("the gateway cannot listen at " +
+                    ChannelUri.parse(channel).get(CommonContext.ENDPOINT_PARAM_NAME) + ", because that port is in " +
+                    "use. Stop the Aeron Cluster or the gateway that listens there, or give this gateway and its " +
+                    "clients another port", ex);
+            }
+            throw new IllegalStateException("the gateway cannot listen at " + channel + ". Check the address: " +
+                ex.getMessage(), ex);
         }
     }
 

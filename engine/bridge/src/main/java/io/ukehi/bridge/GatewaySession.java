@@ -59,8 +59,10 @@ final class GatewaySession implements SessionProxy
     long term;
     /** The term that the client gets with its next news of a leader. */
     long nextTerm;
-    /** Whether the gateway drops the client's messages until that news. */
+    /** Whether the gateway holds the client's messages back until that news, which outdates them. */
     boolean isFenced;
+    /** Whether a message of the client has come since the gateway last decided on that. */
+    boolean hasSent;
     long correlationId;
     byte[] principal;
     /** When the client last sent or read something; or since when it connects, or has ended. */

@@ -142,7 +142,7 @@ final class LeaderDecisions implements Decider
     @Override
     public boolean precedesCommands(final boolean isTermApplied)
     {
-        return isTermApplied ? !outlived.isEmpty() : wouldEndSessions();
+        return !outlived.isEmpty() || !isTermApplied && wouldEndSessions();
     }
 
     @Override

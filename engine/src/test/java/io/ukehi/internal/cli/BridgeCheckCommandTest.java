@@ -128,7 +128,7 @@ class BridgeCheckCommandTest
         {
             final String endpoint = "localhost:" + taken.getLocalPort();
             assertEquals(List.of("ukehi: the gateway cannot listen at " + endpoint + ", because that port is in " +
-                "use. Stop the Aeron Cluster or the gateway that listens there, or give --ingress and the client " +
+                "use. Stop the Aeron Cluster or the gateway that listens there, or give this gateway and its clients " +
                 "another port"), Tool.run(1, "bridge", "check", "--service", FIXTURES + "Tally", "--ingress", endpoint,
                 "--", "true").lines().filter(line -> !line.startsWith("phase ")).toList());
         }

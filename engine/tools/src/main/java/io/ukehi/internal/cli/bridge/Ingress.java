@@ -34,13 +34,4 @@ final class Ingress
     {
         return channel(ingress).get(CommonContext.ENDPOINT_PARAM_NAME, CommonContext.IPC_CHANNEL);
     }
-
-    /** Explains the usual reason for which a gateway does not start. A media driver passes it on only as text. */
-    static IllegalStateException explain(final ConsensusModule.Context ingress, final IllegalStateException failure)
-    {
-        return !String.valueOf(failure.getMessage()).contains("Address already in use") ? failure :
-            new IllegalStateException("the gateway cannot listen at " + place(ingress) + ", because that port is in " +
-            "use. Stop the Aeron Cluster or the gateway that listens there, or give --ingress and the client " +
-            "another port", failure);
-    }
 }

@@ -128,16 +128,9 @@ final class Phases
         Members.ALL.forEach(members::start);
         // The reference follows, so that it shows what a follower does.
         members.lead(Members.CONTROL);
-        try
-        {
-            gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
-                Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
-                members.clientSettings(), workload.leaderChanges());
-        }
-        catch (final IllegalStateException ex)
-        {
-            throw Ingress.explain(ingress, ex);
-        }
+        gateway = ClusterGateway.launch(ingress.errorHandler(error -> observations.findings.add(
+            Verdict.CLIENT, error.getClass(), "the gateway reports: " + error.getMessage(), null)),
+            members.clientSettings(), workload.leaderChanges());
         waiter.await("the gateway to reach the members", gateway::isAttached);
     }
 
