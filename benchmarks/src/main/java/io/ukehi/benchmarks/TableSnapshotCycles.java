@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,6 +24,7 @@ final class TableSnapshotCycles
     private static final long BAR_NS = 2_000_000;
     /** Long enough for the rate of writing to allow a whole slice in each cycle. */
     private static final long CYCLE_NS = 10_000;
+    private static final long IDLE_NS = 100_000;
     private static final int COMMANDS_PER_CYCLE = 100;
     private static final int WARM_UP_ROWS = 200_000;
     private static final int WARM_UP_ROUNDS = 3;
@@ -94,7 +96,7 @@ final class TableSnapshotCycles
     private void start()
     {
         machine = new Transfers();
-        sole.newReplica(machine).snapshots(store, SnapshotPolicy.BY_HAND).start();
+        sole.newReplica(machine).snapshots(store, SnapshotPolicy.BY_HAND).inNode(null, false).start();
     }
 
     private void fill()
@@ -176,10 +178,18 @@ final class TableSnapshotCycles
         while (sole.replica().snapshotLoadedPercent() >= 0)
         {
             final long beginNs = THREADS.getCurrentThreadCpuTime();
-            sole.begin();
-            sole.replica().doWork();
-            cycles.recordValue(THREADS.getCurrentThreadCpuTime() - beginNs);
-            store.worker().doWork();
+            sole.begin(IDLE_NS);
+            final boolean hasWorked = sole.replica().doWork() > 0;
+            final long cycleNs = THREADS.getCurrentThreadCpuTime() - beginNs;
+            if (hasWorked)
+            {
+                cycles.recordValue(cycleNs);
+            }
+            if (0 == store.worker().doWork() && !hasWorked)
+            {
+                // The table waits for memory from another thread.
+                LockSupport.parkNanos(IDLE_NS);
+            }
         }
         if (rows != machine.rowCount())
         {

@@ -15,6 +15,16 @@ public interface SnapshotLoader
      */
     void onRecord(DirectBuffer buffer, int offset, int length);
 
+    /**
+     * Whether the node should go on with the records now. A loader that waits for another thread returns false, and
+     * the node asks again in its next cycle. It asks only between slices of records, and no more once it has waited
+     * for 100 ms in a row. The test kit never asks. So {@link #onRecord} must work at any time.
+     */
+    default boolean isReady()
+    {
+        return true;
+    }
+
     /** Called after the last record, when the state is complete. */
     default void onEnd()
     {

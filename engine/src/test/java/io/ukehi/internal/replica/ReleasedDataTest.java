@@ -172,7 +172,7 @@ class ReleasedDataTest
                     new RecordingSender(owner.memberId()), machine,
                     new ReplicaLimits(Math.max(1024, machine.maxReplyLength())), listener)
                     .snapshots(snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000))
-                .inNode(null, false);
+                    .inNode(null, false);
                 replica.start();
                 while (replica.isRecovering())
                 {

@@ -46,6 +46,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -66,6 +67,7 @@ class ReplicaSnapshotTest
     private SegmentedLog wal;
     private SnapshotStore store;
     private Replica replica;
+    private boolean isInNode;
     private long nowNs;
     private int shutOutCount;
     private long commandCount;
@@ -84,6 +86,10 @@ class ReplicaSnapshotTest
         }
         replica = new Replica(config, wal, hardState, DoubtStore.NONE, new RecordingSender(1),
             machine, new ReplicaLimits(1024), new Listener()).snapshots(store, policy);
+        if (isInNode)
+        {
+            replica.inNode(null, false);
+        }
         replica.start();
     }
 
@@ -248,6 +254,52 @@ class ReplicaSnapshotTest
         assertTrue(wal.firstIndex() > 400 && wal.firstIndex() <= 561, "first index " + wal.firstIndex());
         assertEquals(2, store.count());
         assertTrue(segments() < 8, "files of the log: " + segments());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 0", "true, 60, 60", "true, 1000000, 100", "false, 1000000, 0"})
+    void shouldWaitForALoaderOnlyInANodeAndNotForLong(final boolean isInNode, final int readyMs, final int waitedMs)
+    {
+        machine = new Unsliced();
+        start();
+        lead();
+        put(150);
+        replica.stop();
+        disk = disk.afterKill();
+        final long[] askedNs = {0};
+        final long[] loadedNs = {0};
+        machine = new Unsliced()
+        {
+            @Override
+            public SnapshotLoader onLoadSnapshot()
+            {
+                final SnapshotLoader plain = super.onLoadSnapshot();
+                return new SnapshotLoader()
+                {
+                    @Override
+                    public boolean isReady()
+                    {
+                        askedNs[0] = 0 == askedNs[0] ? nowNs : askedNs[0];
+                        return nowNs - askedNs[0] >= readyMs * MS;
+                    }
+
+                    @Override
+                    public void onRecord(final DirectBuffer buffer, final int offset, final int length)
+                    {
+                        loadedNs[0] = 0 == loadedNs[0] ? nowNs : loadedNs[0];
+                        plain.onRecord(buffer, offset, length);
+                    }
+                };
+            }
+        };
+        this.isInNode = isInNode;
+        start();
+        lead();
+        settle();
+
+        assertEquals(isInNode, 0 != askedNs[0]);
+        assertEquals(waitedMs * MS, isInNode ? loadedNs[0] - askedNs[0] : 0, 2 * MS);
+        assertEquals(151, replica.stateDigest());
     }
 
     @Test
@@ -524,7 +576,7 @@ class ReplicaSnapshotTest
     }
 
     /** Counts commands, and writes the count many times over from the live state. */
-    private static final class Unsliced implements StateMachine
+    private static class Unsliced implements StateMachine
     {
         private static final int COPIES = 40;
 

@@ -302,6 +302,12 @@ public final class KvStateMachine implements StateMachine
             }
 
             @Override
+            public boolean isReady()
+            {
+                return !arena.isAwaitingMemory();
+            }
+
+            @Override
             public void onEnd()
             {
                 expiry.onLoaded();

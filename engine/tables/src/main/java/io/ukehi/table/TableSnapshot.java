@@ -172,6 +172,12 @@ final class TableSnapshot implements SnapshotTask
         }
 
         @Override
+        public boolean isReady()
+        {
+            return !tables.arena.isAwaitingMemory();
+        }
+
+        @Override
         public void onEnd()
         {
             if (!hasHead)

@@ -139,7 +139,7 @@ final class ReplicaSnapshots
     int doLoad(final Raft raft, final long nowNs)
     {
         collect(raft);
-        final int chunks = load.doWork();
+        final int chunks = load.doWork(nowNs);
         if (!load.isEnded())
         {
             return chunks;

@@ -17,6 +17,8 @@ final class StateLoad
     private static final int SLICE_LENGTH = 256 * 1024;
     /** A cycle begins no further chunk after so many records. Short ones cost far more than their bytes. */
     private static final int SLICE_RECORDS = 2048;
+    /** A loader may wait for a pool that the program has filled with its own tasks. */
+    private static final long PATIENCE_NS = 100_000_000L;
 
     private final CommandApplier applier;
     private final SnapshotInput input;
@@ -29,6 +31,10 @@ final class StateLoad
     private final ArrayDeque<byte[]> sessionPieces = new ArrayDeque<>();
     private int sessionsLength;
     private int recordsInSlice;
+    /** Whether the node still asks if the loader is ready. */
+    private boolean isPatient;
+    private boolean isWaiting;
+    private long waitingSinceNs;
 
     StateLoad(final CommandApplier applier, final SnapshotInput input)
     {
@@ -41,6 +47,8 @@ final class StateLoad
         this.pushes = applier.pushes().load();
         this.keys = applier.loadKeys();
         this.reader = new RecordReader(input, this::onRecord);
+        // The course of a simulation must not depend on another thread.
+        isPatient = applier.services().isInNode();
     }
 
     SnapshotManifest manifest()
@@ -49,16 +57,38 @@ final class StateLoad
     }
 
     /** Loads a slice. Returns chunks read. */
-    int doWork()
+    int doWork(final long nowNs)
     {
         final int chunkLength = input.manifest().chunkLength();
         int chunks = 0;
         recordsInSlice = 0;
-        while (chunks * chunkLength < SLICE_LENGTH && recordsInSlice < SLICE_RECORDS && reader.doWork(chunkLength) > 0)
+        while (chunks * chunkLength < SLICE_LENGTH && recordsInSlice < SLICE_RECORDS && !waitsForLoader(nowNs) &&
+            reader.doWork(chunkLength) > 0)
         {
             chunks++;
         }
         return chunks;
+    }
+
+    private boolean waitsForLoader(final long nowNs)
+    {
+        final boolean wasWaiting = isWaiting;
+        isWaiting = isPatient && !isLoaderReady();
+        waitingSinceNs = wasWaiting ? waitingSinceNs : nowNs;
+        isPatient &= !isWaiting || nowNs - waitingSinceNs < PATIENCE_NS;
+        return isWaiting && isPatient;
+    }
+
+    private boolean isLoaderReady()
+    {
+        try
+        {
+            return loader.isReady();
+        }
+        catch (final Throwable thrown)
+        {
+            throw applier.failure("SnapshotLoader.isReady", thrown);
+        }
     }
 
     /** Whether all records are loaded. */

@@ -375,6 +375,12 @@ public final class Arena
         allocatedBytes = 0;
     }
 
+    /** Whether allocations may soon have to clear new memory, which another thread is about to do for them. */
+    public boolean isAwaitingMemory()
+    {
+        return bumpLimit - bump < CHUNK_LENGTH / 2 && spares.isEmpty() && memory.isPreparing();
+    }
+
     private void nextChunk()
     {
         final int number = spares.isEmpty() ? grow() : spares.popInt();

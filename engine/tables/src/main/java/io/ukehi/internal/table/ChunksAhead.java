@@ -27,6 +27,12 @@ final class ChunksAhead implements IntFunction<ByteBuffer>
         return chunk;
     }
 
+    /** Whether the other thread still has to prepare the next chunk. */
+    boolean isPreparing()
+    {
+        return null != next && !next.isDone();
+    }
+
     /** Null if there was no memory. */
     private ByteBuffer takeNext()
     {
