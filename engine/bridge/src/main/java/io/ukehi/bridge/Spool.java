@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -27,7 +28,7 @@ final class Spool implements SnapshotWriter, AutoCloseable
     static final int HEAP_LENGTH = 16 * 1024 * 1024;
 
     /** The file leaves so much of the disk to the log, beside the room for the snapshot itself. */
-    private static final long RESERVE_LENGTH = 256L * 1024 * 1024;
+    static final long RESERVE_LENGTH = 256L * 1024 * 1024;
 
     /** @param bytes null if the record is the next one in the file, which then has this checksum. */
     private record Piece(byte[] bytes, int length, long checksum)
@@ -37,7 +38,9 @@ final class Spool implements SnapshotWriter, AutoCloseable
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
     /** Null once the file has failed, or if there is no directory for one. */
     private String directoryName;
-    private FileChannel file;
+    /** Null until a record goes there. It has no name, so a test can damage it only through this field. */
+    FileChannel file;
+    private final ToLongFunction<File> usableSpace;
     private final boolean isForTaking;
     private final long maxHeapLength;
     private long heapLength;
@@ -51,6 +54,13 @@ final class Spool implements SnapshotWriter, AutoCloseable
      */
     Spool(final String directoryName, final long maxHeapLength)
     {
+        this(directoryName, maxHeapLength, File::getUsableSpace);
+    }
+
+    /** @param usableSpace tells the free bytes of a directory's disk. */
+    Spool(final String directoryName, final long maxHeapLength, final ToLongFunction<File> usableSpace)
+    {
+        this.usableSpace = usableSpace;
         this.maxHeapLength = maxHeapLength;
         isForTaking = Long.MAX_VALUE != maxHeapLength;
         this.directoryName = directoryName;
@@ -61,7 +71,8 @@ final class Spool implements SnapshotWriter, AutoCloseable
     {
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
-        final boolean isInFile = heapLength + length > HEAP_LENGTH && null != directoryName && append(bytes);
+        final boolean isInFile =
+            heapLength + length > Math.min(HEAP_LENGTH, maxHeapLength) && null != directoryName && append(bytes);
         heapLength += isInFile ? 0 : length;
         if (heapLength > maxHeapLength)
         {
@@ -82,7 +93,8 @@ final class Spool implements SnapshotWriter, AutoCloseable
     {
         try
         {
-            if (new File(directoryName).getUsableSpace() < (isForTaking ? fileLength : 0) + RESERVE_LENGTH)
+            final long snapshotLength = isForTaking ? fileLength + bytes.length : 0;
+            if (usableSpace.applyAsLong(new File(directoryName)) < bytes.length + snapshotLength + RESERVE_LENGTH)
             {
                 return false;
             }
