@@ -12,6 +12,7 @@ import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
 import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
+import io.ukehi.sim.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -157,6 +159,39 @@ class PushStreamTest extends PushHarness implements StreamSink
         replica.raft().stepDown();
         streams.doWork(nowNs);
         assertEquals(0, streams.count());
+    }
+
+    @Test
+    void shouldKeepOnlyPresentClientsAliveWhileEntriesWaitForAReader()
+    {
+        disk = new SimDisk();
+        sessionTimeoutNs = 2 * SECOND;
+        begin();
+        ((EngineServices)echo.services).paceBy(id -> true);
+        client.toSession(listener);
+        exchange();
+        final long present = session;
+        // This client is away, so the leader writes entries that let the time of all sessions pass.
+        replica.gate().open(ALICE + 1);
+        settle();
+        final long away = session;
+        assertNotNull(replica.sessions().get(away));
+        session = present;
+
+        final String text = "x".repeat(retention / 4);
+        send(text);
+        final long appliedIndex = replica.appliedIndex();
+        for (final long endNs = nowNs + 2 * sessionTimeoutNs; nowNs < endNs; cycle())
+        {
+            replica.gate().doWork(nowNs, id -> ALICE == id);
+        }
+        assertEquals(appliedIndex, replica.appliedIndex(), "the leader waits for the reader");
+
+        exchange();
+        settle();
+        assertEquals(List.of("1hello", "2" + text), heard);
+        assertNotNull(replica.sessions().get(present), "the session of the present client has expired");
+        assertNull(replica.sessions().get(away));
     }
 
     @Test

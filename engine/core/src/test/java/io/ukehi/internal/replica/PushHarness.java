@@ -37,6 +37,7 @@ abstract class PushHarness
 
     SimDisk disk = new SimDisk();
     int retention = 2000;
+    long sessionTimeoutNs = 1_000_000 * MS;
     private SegmentedLog wal;
     private SnapshotStore store;
     Replica replica;
@@ -147,7 +148,7 @@ abstract class PushHarness
         echo = new Echo();
         replica = new Replica(config, wal, hardState, DoubtStore.NONE, new RecordingSender(1), echo,
             new ReplicaLimits(1000, 1000, 1000, FencingToken.MAX_PART, new SessionLimits(
-                10, 1_000_000 * MS, 100, 10_000, 10_000, retention, Long.MAX_VALUE)), new Told())
+                10, sessionTimeoutNs, 100, 10_000, 10_000, retention, Long.MAX_VALUE)), new Told())
             .snapshots(store, new SnapshotPolicy(50, 0, 0, 0, 10, 20, 2000));
         replica.start();
         while (Role.LEADER != replica.raft().role() || replica.appliedIndex() < wal.lastIndex())
