@@ -58,8 +58,11 @@ class BridgeStateTest
     {
         assertFalse(loadedInto(new BridgeState()).isImport);
         state.isImport = true;
+        state.add(new BridgeSession(null, 7, 0, BridgeSession.ANY_GATEWAY, "aeron:ipc", new byte[0]));
+        state.close(state.session(7));
         final BridgeState loaded = loadedInto(new BridgeState());
         assertTrue(loaded.isImport && !loaded.isDecided);
+        assertEquals(List.of(loaded.session(7)), loaded.closing);
     }
 
     @Test
