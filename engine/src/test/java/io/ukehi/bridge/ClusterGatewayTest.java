@@ -451,6 +451,28 @@ class ClusterGatewayTest
 
     @Tag("long")
     @Test
+    void shouldRunWhatHasWaitedForALeaderAndAnswerItBeforeTheNews()
+    {
+        cluster = new BridgedCluster(directory, 3);
+        cluster.options = ServiceBridge::keepSessions;
+        cluster.start(context -> context);
+        cluster.gateway(cluster.gatewayContext(0));
+        final Client client = cluster.connect(cluster.toGateway());
+        echo(client, "echo first");
+        final int leader = cluster.awaitLeader();
+        IntStream.rangeClosed(1, 3).filter(id -> leader != id).forEach(id -> cluster.nodes[id].close());
+        cluster.await(() -> !cluster.nodes[leader].isLeader());
+        client.received.clear();
+        final List<String> sent = IntStream.range(0, 20).mapToObj(i -> "echo " + i).toList();
+        sent.forEach(client::send);
+
+        cluster.start(leader % 3 + 1, context -> context);
+        cluster.await(() -> client.received.contains("new leader 0"));
+        assertEquals(sent, client.received.subList(0, client.received.indexOf("new leader 0")));
+    }
+
+    @Tag("long")
+    @Test
     void shouldKeepItsClientsWhenANewLeaderHasDroppedTheirMessages()
     {
         start(3, context -> context.pushRetention(1024 * 1024));

@@ -489,7 +489,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
             session.begin(index, nowNs);
             session.sendEvent(EventCode.OK, memberId, "");
         }
-        else if (isTakenOver && State.OPEN == session.state && session.term > 0)
+        else if (isTakenOver && State.OPEN == session.state && session.term > 0 && index > session.term)
         {
             // Further greetings may be in flight, and the client should hear of them all in one event.
             session.nextTerm = index;
@@ -499,6 +499,7 @@ final class GatewayAgent implements Agent, ClusterLink.Listener
         }
         else if (isTakenOver && State.OPEN == session.state)
         {
+            // The session is new at this gateway, or a restore has taken the log back.
             session.tellOfLeader(index, nowNs);
         }
         else if (GatewayProtocol.LISTED == event.correlationId() && State.OPEN == session.state)

@@ -160,7 +160,7 @@ final class GatewayParts implements AutoCloseable
         }
         catch (final AeronException ex)
         {
-            // A media driver passes the reason on only as text.
+            // A media driver passes the reason on only as text, which a locale may translate.
             if (String.valueOf(ex.getMessage()).contains("Address already in use"))
             {
                 throw new IllegalStateException("the gateway cannot listen at " +
@@ -168,8 +168,8 @@ final class GatewayParts implements AutoCloseable
                     "use. Stop the Aeron Cluster or the gateway that listens there, or give this gateway and its " +
                     "clients another port", ex);
             }
-            throw new IllegalStateException("the gateway cannot listen at " + channel + ". Check the address: " +
-                ex.getMessage(), ex);
+            throw new IllegalStateException("the gateway cannot listen at " + channel + ". Check the address, and " +
+                "that Aeron Cluster or another gateway does not use it: " + ex.getMessage(), ex);
         }
     }
 
