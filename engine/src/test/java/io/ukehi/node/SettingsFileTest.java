@@ -111,7 +111,8 @@ class SettingsFileTest
     @ParameterizedTest
     @ValueSource(strings = {"Secret0123456789", "Secret0123456789==", "Secret:0123456789", "Secret\\ 0123456789",
         "ukehi-Secret0123456789", "ukehi.http.tokenSecret0123456789=", "ukehi.http.token=Secret0123456789\u00fc",
-        "ukehi.session.limit=5ukehi.http.token=Secret0123456789"})
+        "ukehi.session.limit=5ukehi.http.token=Secret0123456789", "ukehi.session.limit=5ukehi.http.token='Secret0123'",
+        "ukehi.session.limit=5ukehi.http.token = Secret0123456789"})
     void shouldNameTheLineAndNotShowItWhenItMayHaveASecret(final String line) throws IOException
     {
         Files.writeString(file, clean);

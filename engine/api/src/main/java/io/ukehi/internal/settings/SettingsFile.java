@@ -25,7 +25,7 @@ public final class SettingsFile
     private static final Pattern BACKSLASH = Pattern.compile("\\\\([\\\\:=#! ,/'\"]|u\\p{XDigit}{4})?");
 
     /** The token within another value, as after {@code echo >>} to a file whose last line has no end. */
-    private static final Pattern JOINED_TOKEN = Pattern.compile("(?<=ukehi\\.http\\.token=)[^']+");
+    private static final Pattern JOINED_TOKEN = Pattern.compile("(?<=.ukehi\\.http\\.token)\\s*[=:].*(?=')");
 
     private final Path file;
     private final Properties properties = new Properties();
@@ -69,8 +69,8 @@ public final class SettingsFile
             if (!name.startsWith(SettingList.PREFIX) || properties.getProperty(name).matches("=*"))
             {
                 settingProblems.replaceAll(problem -> !problem.startsWith(name + SettingList.UNKNOWN) ? problem :
-                    place(lineNumbers.get(name)) + ": is no setting, and is not shown because it may be a secret. " +
-                    "Write ukehi.NAME=VALUE, or begin a comment with #");
+                    place(lineNumbers.get(name)) + ": this line is not a setting, and is not shown because it may " +
+                    "be a secret. Write ukehi.NAME=VALUE, or begin a comment with #");
             }
         }
         settingProblems.replaceAll(problem -> JOINED_TOKEN.matcher(problem).replaceAll("..."));

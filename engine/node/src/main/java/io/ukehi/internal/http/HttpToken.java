@@ -44,7 +44,8 @@ public final class HttpToken
         }
         catch (final IOException ex)
         {
-            problems.add("cannot read " + fileOf(setting) + " (" + FileErrors.explain(ex) + ")");
+            problems.add(null == fileOf(setting) ? ex.getMessage() :
+                "cannot read " + fileOf(setting) + " (" + FileErrors.explain(ex) + ")");
         }
         return null;
     }

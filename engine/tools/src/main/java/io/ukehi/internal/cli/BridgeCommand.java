@@ -211,7 +211,8 @@ final class BridgeCommand
             {
                 text.append("\nCopy ").append(backup).append(" to each machine, for \"ukehi restore --member\"");
             }
-            made.forEach((id, path) -> text.append("\n  member ").append(id).append(": ").append(path));
+            made.forEach((id, path) ->
+                text.append("\n  member ").append(id).append(": ").append(Path.of(path.toString()).toAbsolutePath()));
             output.print(text.toString(), "time", summary.time().toString(), "logPosition", summary.logPosition(),
                 "bytes", summary.stateLength(), "sessions", summary.sessions(), "timers", summary.timers(),
                 "messages", summary.messages(), "discardedBytes", summary.discardedBytes(), "directories", made);
@@ -238,7 +239,7 @@ final class BridgeCommand
                 for (final int id : ids)
                 {
                     restore.restore(id, directory.resolve("node-" + id));
-                    made.put(Integer.toString(id), directory.resolve("node-" + id).toAbsolutePath().toString());
+                    made.put(Integer.toString(id), directory.resolve("node-" + id).toString());
                 }
                 return summary;
             }

@@ -226,8 +226,8 @@ final class RootCommand
             return false;
         }
         final String name = command.getCommandSpec().qualifiedName();
-        command.getErr().println("ukehi: " + unmatched.getFirst() + " is no option of \"" + name + "\". Put \"--\" " +
-            "before the command that it belongs to: " + name + " ... -- " +
+        command.getErr().println("ukehi: " + unmatched.getFirst() + " is not an option of \"" + name + "\". " +
+            "Put \"--\" before the command that it belongs to: " + name + " ... -- " +
             String.join(" ", args.subList(program, args.size())));
         return true;
     }
