@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
@@ -201,9 +202,12 @@ class FirstWeekTest
         {
             earlier = Files.readAllBytes(first);
             earlierVote = Files.readAllBytes(data.resolve("hard-state"));
-            for (int i = 0; node.isLeader() && (i < 100 || Files.exists(data.resolve("wal-00000001.seg"))); i++)
+            // The log ends early in its third segment, however long the snapshots take to free the first two.
+            IntStream.range(0, 80).forEach(i -> new KvClient(client).put("large", "x".repeat(60_000)));
+            while (Files.exists(data.resolve("wal-00000001.seg")))
             {
-                new KvClient(client).put("large", "x".repeat(60_000));
+                new KvClient(client).put("small", "x");
+                awaitSnapshot(node);
             }
             new KvClient(client).put("last", "value");
         }
@@ -218,9 +222,7 @@ class FirstWeekTest
         try (UkehiNode node = UkehiNode.launch(settings.get().errorHandler(errors::add)))
         {
             assertEquals("value\n", Tool.run(0, "get", "last", "-e", endpoints));
-            final long applied = node.counter(NodeCounters.Kind.APPLIED_INDEX);
-            node.takeSnapshot();
-            Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= applied);
+            awaitSnapshot(node);
             assertNull(node.failure());
         }
         assertTrue(errors.getFirst().getMessage().contains(advice) && Files.notExists(first), errors::toString);
@@ -258,6 +260,13 @@ class FirstWeekTest
         assertTrue(Tool.run(2, "backup", directory + "/missing/", "-e", endpoints).contains("name a file in it"));
         final Path packed = Files.write(directory.resolve("backup.gz"), new byte[]{0x1f, (byte)0x8b, 8, 0});
         assertTrue(Tool.run(1, "backup", "--check", packed.toString()).contains("unpack it with gunzip"));
+    }
+
+    private static void awaitSnapshot(final UkehiNode node)
+    {
+        final long applied = node.counter(NodeCounters.Kind.APPLIED_INDEX);
+        node.takeSnapshot();
+        Await.await(() -> node.counter(NodeCounters.Kind.SNAPSHOT_INDEX) >= applied);
     }
 
     private static void flipInOldestSegment(final Path data, final int offset) throws IOException
