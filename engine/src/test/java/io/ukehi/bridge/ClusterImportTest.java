@@ -149,6 +149,34 @@ class ClusterImportTest
     }
 
     @Test
+    void shouldTellAClientOfTheLeaderWhenARestoreHasTakenTheLogBack() throws IOException
+    {
+        final Client client = runOld(new ScriptedService(), false);
+        importOld(false);
+        final ClusterRestore restore = ClusterRestore.prepare(directory.resolve("backup"), cluster.members, 0);
+        restore.restore(1, directory.resolve("node-1"));
+        cluster.options = ServiceBridge::keepSessions;
+        cluster.start(context -> context);
+        final ClusterGateway first = cluster.gateway(cluster.gatewayContext(0));
+        cluster.await(() -> client.received.contains("new leader 0"));
+        IntStream.range(0, 20_000).forEach(i -> client.send("echo"));
+        client.send("count");
+        cluster.await(() -> client.received.contains("count 20104"));
+        first.close();
+        cluster.gateway(cluster.gatewayContext(0));
+        cluster.await(() -> client.cluster.leadershipTermId() > 20_000);
+        final long oldTerm = client.cluster.leadershipTermId();
+
+        cluster.nodes[1].close();
+        restore.restore(1, directory.resolve("again"));
+        cluster.start(context -> context.dataDirectory(directory.resolve("again")));
+        cluster.await(() -> oldTerm != client.cluster.leadershipTermId());
+        client.received.clear();
+        cluster.await(() -> client.cluster.offer(ScriptedService.ascii("echo"), 0, 4) > 0 &&
+            client.received.contains("echo"));
+    }
+
+    @Test
     void shouldEndTheImportedSessionsAsAeronClusterDoesAtItsStart() throws IOException
     {
         final Client client = runOld(new ScriptedService(), false);

@@ -80,6 +80,9 @@ class HttpSettingsTest
         assertNull(HttpToken.read("@" + Files.writeString(directory.resolve("token"), text), problems));
         assertTrue(problems.getFirst().contains("leave only the token"), problems::toString);
         assertFalse(problems.getFirst().replace(directory.toString(), "").contains("0123456789"), problems::toString);
+
+        assertNull(HttpToken.read(text, problems));
+        assertTrue(problems.getLast().startsWith("the token has several lines"), problems::toString);
     }
 
     @Test
