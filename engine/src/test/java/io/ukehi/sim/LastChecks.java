@@ -96,7 +96,11 @@ final class LastChecks
     {
         world.users().finish();
         final long deadlineNs = world.timeNs() + 2 * timeoutNs;
-        await(world.users()::areDone, deadlineNs, "every user gets its replies and messages");
+        await(() ->
+        {
+            world.members().removeAbsentIfKeysWait();
+            return world.users().areDone();
+        }, deadlineNs, "every user gets its replies and messages");
         targetIndex = 0;
         await(this::isConverged, deadlineNs, "the cluster comes to rest after the users have left");
     }

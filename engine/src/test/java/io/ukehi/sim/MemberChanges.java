@@ -76,6 +76,17 @@ final class MemberChanges
         }
     }
 
+    /** Keys and names wait for all members, so an operator removes one that never runs, as the client advises. */
+    void removeAbsentIfKeysWait()
+    {
+        final SimNode leader = world.leader();
+        final Configuration current = null == leader ? null : leader.raft().configuration();
+        if (null != current && current.isMember(NOBODY) && !current.keys().areSet())
+        {
+            leader.raft().reconfigure(current.minus(NOBODY));
+        }
+    }
+
     /** Whether most voters know what they have: others neither vote nor count before they have caught up. */
     private boolean isMajoritySure(final Configuration target)
     {
