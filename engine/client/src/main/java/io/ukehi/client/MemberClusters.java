@@ -144,7 +144,7 @@ final class MemberClusters
                 member.hasSentIdentity &= 0 != member.identity;
             }
         }
-        else if (common != own && (!isChecked && 0 != common || isOfMost(common)))
+        else if (common != own && (!isChecked && members.isConfiguredIn(common) || isOfMost(common)))
         {
             own = common;
             listener.onSuccessor();

@@ -180,6 +180,13 @@ public final class Members
         }
     }
 
+    /** Whether an address from the settings has answered for a cluster. A reported one may have changed hands. */
+    public boolean isConfiguredIn(final long identity)
+    {
+        return 0 != identity &&
+            Arrays.stream(members, 0, configuredCount).anyMatch(member -> identity == member.identity);
+    }
+
     private void forgetReport()
     {
         reportIndex = -1;
