@@ -51,8 +51,8 @@ public final class HttpToken
     }
 
     /**
-     * The token that a setting or an option stands for. A single line is the token whatever it has, as in 0.3.0. Among
-     * several lines, those that begin with {@code #} are comments.
+     * Returns the token that a setting or an option names. A single line is the token, even if it begins with
+     * {@code #}. Among several lines, those that begin with {@code #} are comments.
      *
      * @throws IOException if the token is not readable or not clear. The message never contains the token.
      */
