@@ -31,12 +31,20 @@ class RulesVersionTest
     private static final class Sum implements StateMachine
     {
         private final int known;
+        private final int lowest;
         private volatile int inForce;
         private volatile long total;
 
-        Sum(final int known)
+        Sum(final int lowest, final int known)
         {
+            this.lowest = lowest;
             this.known = known;
+        }
+
+        @Override
+        public int lowestRulesVersion()
+        {
+            return lowest;
         }
 
         @Override
@@ -89,11 +97,12 @@ class RulesVersionTest
     private final int[] programs = new int[4];
     private final Sum[] sums = new Sum[4];
     private final long[] incarnation = new long[1];
+    private int lowest;
 
     private NodeContext configure(final NodeContext context)
     {
         final int id = context.memberId();
-        sums[id] = new Sum(programs[id]);
+        sums[id] = new Sum(lowest, programs[id]);
         return context.stateMachine(sums[id]).clusterIncarnation(incarnation[0]);
     }
 
@@ -179,6 +188,7 @@ class RulesVersionTest
     void shouldBeginWithTheVersionOfTheProgram() throws Exception
     {
         programs[1] = 4;
+        lowest = 4;
         try (TestCluster cluster = new TestCluster(directory, 1).settings(this::configure))
         {
             add(cluster.start().awaitLeader(), 1);

@@ -48,4 +48,10 @@ abstract class WrappedServices implements Services
     {
         return services.close(sessionId);
     }
+
+    @Override
+    public void report(final Throwable problem)
+    {
+        services.report(problem);
+    }
 }

@@ -15,7 +15,7 @@ public record ClientIdentity(String name, Role role)
     /** The maximum length of a name, in bytes of UTF-8. */
     public static final int MAX_NAME_LENGTH = 200;
 
-    /** Each role may do everything that the roles before it may do. Logs and snapshots store a role as its ordinal. */
+    /** Each role may do everything that the roles before it may do. */
     public enum Role
     {
         /** May send queries, subscribe, and read the status and the list of members. */

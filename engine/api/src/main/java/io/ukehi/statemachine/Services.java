@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * Call them only from callbacks that change the state: {@link StateMachine#onCommand}, {@link StateMachine#onTimer},
  * {@link StateMachine#onNewTerm} and the callbacks for sessions. A call at another time, such as from
  * {@link StateMachine#onQuery}, or on another thread throws {@link IllegalStateException}, because only this replica
- * would make it.
+ * would make it. The one exception is {@link #report}.
  */
 public interface Services
 {
@@ -105,5 +105,16 @@ public interface Services
     default boolean close(final long sessionId)
     {
         throw new UnsupportedOperationException("these are not the engine's services");
+    }
+
+    /**
+     * Tells the operator of a problem that does not stop the node. The node passes it to its error handler, also while
+     * it replays its log. A report changes no state, so any callback from {@link StateMachine#onStart(Services)} on
+     * may make one, on the thread that runs the callback.
+     */
+    default void report(final Throwable problem)
+    {
+        System.getLogger(Services.class.getName())
+            .log(System.Logger.Level.WARNING, "the state machine reports a problem", problem);
     }
 }

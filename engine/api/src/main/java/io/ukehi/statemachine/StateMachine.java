@@ -8,22 +8,25 @@ import org.agrona.DirectBuffer;
  * depend on the commands alone: not on the wall clock (use {@link CommandHeader#clusterTimeNs()}), nor on randomness,
  * identity hash codes, threads or I/O.
  * <p>
- * The node's duty-cycle thread calls all methods, one at a time. None may block, and {@link #onCommand} should allocate
- * nothing: its time delays every later command. An exception stops the node, since a replica must not skip a command.
- * Only {@link #onQuery} may throw without stopping the node.
+ * The thread that launches the node asks for the versions, the longest reply and the capacity, and calls
+ * {@link #onMemoryPlan}. From {@link #onStart()} on, the node's duty-cycle thread calls the methods, one at a time.
+ * None may block, and {@link #onCommand} should allocate nothing: its time delays every later command. An exception
+ * stops the node, since a replica must not skip a command. Only {@link #onQuery} may throw without stopping the node.
+ * <p>
+ * To wrap another state machine, extend {@link ForwardingStateMachine}.
  */
 public interface StateMachine
 {
     /** The result of {@link #doBackgroundWork} if the node need not wake up for this state machine. */
     int NO_BACKGROUND_WORK = -1;
 
-    /** Called once, before anything else, with an empty state. */
+    /** Called once, before the first entry or snapshot, with an empty state. */
     default void onStart()
     {
     }
 
     /**
-     * Called once, before anything else, with an empty state. Calls {@link #onStart()} if not overridden.
+     * Called once, before the first entry or snapshot, with an empty state. The default calls {@link #onStart()}.
      *
      * @param services the services of the engine. Keep the reference if the state machine needs them.
      */
@@ -55,8 +58,9 @@ public interface StateMachine
     }
 
     /**
-     * The number of bytes of state for which this replica has memory, as the state machine counts them. Called once,
-     * before {@link #onStart()}. The members exchange the values and agree on a limit: see {@link #onStateLimit}.
+     * The number of bytes of state for which this replica has memory, as the state machine counts them. The thread that
+     * launches the node may call this method several times before {@link #onStart()}. The members exchange the values
+     * and agree on a limit: see {@link #onStateLimit}.
      *
      * @return 0 or more; {@link Long#MAX_VALUE} for a state machine that has no limit.
      */
@@ -100,6 +104,18 @@ public interface StateMachine
      * @return 0 or more.
      */
     default int rulesVersion()
+    {
+        return 0;
+    }
+
+    /**
+     * The lowest state machine version whose code this program still has. The node stops rather than apply an entry or
+     * load a snapshot of a lower version. So raise it only when every member has a snapshot of this version or a higher
+     * one, and has deleted the older log. The node calls this method once, after {@link #rulesVersion()}.
+     *
+     * @return 0 to {@link #rulesVersion()}.
+     */
+    default int lowestRulesVersion()
     {
         return 0;
     }

@@ -18,6 +18,16 @@ public final class UnknownRulesException extends RuntimeException
         this.version = version;
     }
 
+    /** For a version below {@link StateMachine#lowestRulesVersion()}. */
+    public UnknownRulesException(final int version, final long index, final int lowest, final int known)
+    {
+        super("the log or snapshot at entry " + index + " needs state machine version " + version +
+            ", but this program has only the code of versions " + lowest + " to " + known +
+            ": start a program that has the versions from " + version + " on, and remove the old code only when " +
+            "every member has a snapshot of version " + lowest + " or higher");
+        this.version = version;
+    }
+
     /** The state machine version that the cluster uses. */
     public int version()
     {

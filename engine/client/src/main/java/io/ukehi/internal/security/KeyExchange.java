@@ -105,19 +105,29 @@ final class KeyExchange
         return Arrays.stream(socket.getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
     }
 
+    /** The byte with which a member grants a role. It is never {@link #REFUSED}. */
+    private static byte code(final Role role)
+    {
+        return switch (role)
+        {
+            case READ -> 1;
+            case WRITE -> 2;
+            case ADMIN -> 3;
+            case MEMBER -> 4;
+        };
+    }
+
     private Partner ask() throws IOException, GeneralSecurityException
     {
         keyring.credentials.admitMember(chain);
         sendOffer();
-        final int role = in.readUnsignedByte();
-        if (REFUSED == role || role > Role.values().length)
-        {
-            throw new Refusal();
-        }
+        final int code = in.readUnsignedByte();
+        final Role role =
+            Arrays.stream(Role.values()).filter(each -> code == code(each)).findAny().orElseThrow(Refusal::new);
         readOffer();
         final Partner partner = keyring.admit(chain, otherProcess, keyId, secret).partner();
         keyring.sealWith(partner, sealingKey);
-        partner.grantedRole = Role.values()[role - 1];
+        partner.grantedRole = role;
         socket.getOutputStream().write(DONE);
         // To close with unread bytes would reset the connection, and the member might miss the last one.
         in.read();
@@ -143,7 +153,7 @@ final class KeyExchange
             // Its first datagram may come before its last byte here.
             keyring.sealWith(partner, sealingKey);
         }
-        sendOffer((byte)(admission.role().ordinal() + 1));
+        sendOffer(code(admission.role()));
         if (DONE == in.read())
         {
             keyring.sealWith(partner, sealingKey);

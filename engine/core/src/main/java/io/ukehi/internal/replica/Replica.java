@@ -611,6 +611,12 @@ public final class Replica
         }
 
         @Override
+        public void onReported(final Throwable problem)
+        {
+            listener.onReported(problem);
+        }
+
+        @Override
         public void onTimers()
         {
             raft.listening().onCommand();

@@ -90,6 +90,11 @@ public interface ReplicaListener extends RaftEvents, SessionListener
     {
     }
 
+    /** The state machine has called {@link io.ukehi.statemachine.Services#report}, perhaps during the replay. */
+    default void onReported(final Throwable problem)
+    {
+    }
+
     /** The replica stops before the outcome of a command is known. */
     default void onAbandoned(final long sessionId, final long correlationId)
     {

@@ -2,6 +2,7 @@ package io.ukehi.internal.statemachine;
 
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.statemachine.UnknownRulesException;
 
 /** Tells the state machine and its timers what the members have agreed on, from the same entry on everywhere. */
@@ -12,6 +13,7 @@ public final class AppliedLimits
     private final ReplyMemory replies;
     private final Keys keys;
     private final int knownRulesVersion;
+    private final int lowestRulesVersion;
     private long stateLimit = Configuration.NO_STATE_LIMIT;
 
     AppliedLimits(final AppliedState state, final Timers timers, final ReplyMemory replies, final Keys keys)
@@ -25,6 +27,12 @@ public final class AppliedLimits
         {
             throw new IllegalArgumentException(
                 "StateMachine.rulesVersion() is " + knownRulesVersion + ": return 0 or more");
+        }
+        this.lowestRulesVersion = state.stateMachine.lowestRulesVersion();
+        if (lowestRulesVersion < 0 || lowestRulesVersion > knownRulesVersion)
+        {
+            throw new IllegalArgumentException("StateMachine.lowestRulesVersion() is " + lowestRulesVersion +
+                ": return a number from 0 to rulesVersion(), which is " + knownRulesVersion);
         }
     }
 
@@ -59,10 +67,28 @@ public final class AppliedLimits
         {
             throw new UnknownRulesException(version, index, knownRulesVersion);
         }
+        checkNotRemoved(version, index);
         if (version != state.header.rulesVersion)
         {
             state.header.rulesVersion = version;
             state.run("onRulesVersion", () -> state.stateMachine.onRulesVersion(version));
+        }
+    }
+
+    /** Called before the first entry of a term, because a log that begins without a configuration has version 0. */
+    void onNewTerm(final EntryCursor entry)
+    {
+        if (EntryType.CONFIGURATION != entry.type())
+        {
+            checkNotRemoved(state.header.rulesVersion, entry.index());
+        }
+    }
+
+    private void checkNotRemoved(final int version, final long index)
+    {
+        if (version < lowestRulesVersion)
+        {
+            throw new UnknownRulesException(version, index, lowestRulesVersion, knownRulesVersion);
         }
     }
 

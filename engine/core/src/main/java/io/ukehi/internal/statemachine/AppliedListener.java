@@ -31,4 +31,7 @@ public interface AppliedListener extends SessionListener
 
     /** Timers have fired. */
     void onTimers();
+
+    /** The state machine has called {@link io.ukehi.statemachine.Services#report}, perhaps between two entries. */
+    void onReported(Throwable problem);
 }

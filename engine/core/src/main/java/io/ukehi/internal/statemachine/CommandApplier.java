@@ -98,7 +98,7 @@ public final class CommandApplier
         this.cursor = log.newCursor();
         this.pushes = new Pushes(maxReplyLength);
         this.state = new AppliedState(
-            stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers), maxReplyLength);
+            stateMachine, cursor, new EngineServices(cursor, sessions, pushes, timers, listener), maxReplyLength);
         this.isAppliedDuringSnapshot = stateMachine::isAppliedDuringSnapshot;
         this.appliedLimits = new AppliedLimits(state, timers, sessions.memory(), keys);
         this.sessionApplier = new SessionApplier(
@@ -393,6 +393,10 @@ public final class CommandApplier
         while (timersLeft > 0 && cursor.next())
         {
             final long termStep = cursor.term() - state.term;
+            if (0 != termStep)
+            {
+                appliedLimits.onNewTerm(cursor);
+            }
             if (isBetweenTimers())
             {
                 // The entry begins this run, and was counted when it paused.

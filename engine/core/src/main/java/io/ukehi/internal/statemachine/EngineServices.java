@@ -3,6 +3,7 @@ package io.ukehi.internal.statemachine;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 
@@ -15,6 +16,7 @@ public final class EngineServices implements Services
     private final Sessions sessions;
     private final Pushes pushes;
     private final Timers timers;
+    private final AppliedListener listener;
     /** Sessions that the state machine has closed in the present entry, and of whose end it was not told yet. */
     final ArrayDeque<SessionState> closing = new ArrayDeque<>();
     /** Null unless the state machine has one. */
@@ -26,8 +28,14 @@ public final class EngineServices implements Services
     private boolean hasFailed;
     private boolean isWithoutDefaultSnapshots;
 
-    EngineServices(final EntryCursor entry, final Sessions sessions, final Pushes pushes, final Timers timers)
+    EngineServices(
+        final EntryCursor entry,
+        final Sessions sessions,
+        final Pushes pushes,
+        final Timers timers,
+        final AppliedListener listener)
     {
+        this.listener = listener;
         this.timers = timers;
         this.entry = entry;
         this.sessions = sessions;
@@ -118,6 +126,12 @@ public final class EngineServices implements Services
         }
         session.isClosed = true;
         return closing.add(session);
+    }
+
+    @Override
+    public void report(final Throwable problem)
+    {
+        listener.onReported(Objects.requireNonNull(problem, "problem"));
     }
 
     /** Lets members send different messages: see {@link Pushes}. To be called at the start, on every member. */

@@ -154,7 +154,7 @@ final class KeyTable
         final int replyLength)
     {
         final long shape =
-            replyLength | (long)soughtKeyLength << 32 | (long)soughtOwner.length << 40 | (long)verdict.ordinal() << 48;
+            replyLength | (long)soughtKeyLength << 32 | (long)soughtOwner.length << 40 | (long)verdict.code << 48;
         final int length = lengthOf(shape);
         final long record = bytes.extend(length);
         bytes.putLong(record + length - Long.BYTES, 0);

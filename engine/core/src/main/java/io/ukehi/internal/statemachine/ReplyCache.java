@@ -52,7 +52,7 @@ final class ReplyCache
 
     static long indexAndVerdict(final long index, final Verdict verdict)
     {
-        return index | (long)verdict.ordinal() << VERDICT_SHIFT;
+        return index | (long)verdict.code << VERDICT_SHIFT;
     }
 
     /** Null if the value has none. */

@@ -3,11 +3,12 @@ package io.ukehi.internal.statemachine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ukehi.statemachine.ClientIdentity;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Who has opened a session, in entries and snapshots: the ordinal of the role (1 byte), the length of the name (1), and
+ * Who has opened a session, in entries and snapshots: the code of the role (1 byte), the length of the name (1), and
  * the name in UTF-8. A client without a certificate takes no bytes.
  */
 public final class SessionOwner
@@ -15,10 +16,25 @@ public final class SessionOwner
     /** Greatest length in bytes. */
     public static final int MAX_LENGTH = 2 + ClientIdentity.MAX_NAME_LENGTH;
 
-    private static final ClientIdentity.Role[] ROLES = ClientIdentity.Role.values();
-
     private SessionOwner()
     {
+    }
+
+    /** Logs, snapshots and digests contain these codes, so they never change. */
+    static int code(final ClientIdentity.Role role)
+    {
+        return switch (role)
+        {
+            case READ -> 0;
+            case WRITE -> 1;
+            case ADMIN -> 2;
+            case MEMBER -> 3;
+        };
+    }
+
+    private static ClientIdentity.Role role(final int code)
+    {
+        return Arrays.stream(ClientIdentity.Role.values()).filter(role -> code == code(role)).findAny().orElse(null);
     }
 
     /** Returns the end of what was written. The owner may be null. */
@@ -29,7 +45,7 @@ public final class SessionOwner
             return offset;
         }
         final byte[] name = owner.name().getBytes(UTF_8);
-        buffer.putByte(offset, (byte)owner.role().ordinal());
+        buffer.putByte(offset, (byte)code(owner.role()));
         buffer.putByte(offset + 1, (byte)name.length);
         buffer.putBytes(offset + 2, name);
         return offset + 2 + name.length;
@@ -52,9 +68,9 @@ public final class SessionOwner
         {
             return null;
         }
-        final int role = buffer.getByte(offset) & 0xFF;
+        final ClientIdentity.Role role = role(buffer.getByte(offset));
         final int nameLength = buffer.getByte(offset + 1) & 0xFF;
-        return role >= ROLES.length || 2 + nameLength > Math.min(length, MAX_LENGTH) ? null :
-            new ClientIdentity(buffer.getStringWithoutLengthUtf8(offset + 2, nameLength), ROLES[role]);
+        return null == role || 2 + nameLength > Math.min(length, MAX_LENGTH) ? null :
+            new ClientIdentity(buffer.getStringWithoutLengthUtf8(offset + 2, nameLength), role);
     }
 }

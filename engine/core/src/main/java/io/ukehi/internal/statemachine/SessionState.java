@@ -269,7 +269,7 @@ public final class SessionState
         long digest = mix(id, clientId);
         if (null != owner)
         {
-            digest = mix(digest, (long)owner.name().hashCode() << Byte.SIZE | owner.role().ordinal());
+            digest = mix(digest, (long)owner.name().hashCode() << Byte.SIZE | SessionOwner.code(owner.role()));
         }
         if (isOvertaken)
         {
