@@ -10,9 +10,10 @@
   Release 0.1.0 has version 1. Version 2 (release 0.2.0) appends the identity of the sender's cluster and the sender's run id
   (the field `senderRunId`) to every block. Version 3 (release 0.3.0) appends the sender's term, the state of its log and disk, and its
   monotonic time to Introduction. Version 4 (release 0.4.0) appends the sender's capacities for timers and kept replies to it.
+  Version 5 (release 0.5.0) appends the lowest state machine version that the sender runs.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.peer" id="1" version="4" semanticVersion="1.3"
+                   package="io.ukehi.codecs.peer" id="1" version="5" semanticVersion="1.4"
                    description="Messages between the nodes of a cluster" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -293,5 +294,6 @@
         <field name="replyCapacity" id="35" type="int64" sinceVersion="4" description="Bytes of kept replies for which the sender has memory; 2^63 - 1 for no limit, 0 if it does not say"/>
         <field name="keyCapacity" id="36" type="int64" sinceVersion="4" description="Bytes of request keys for which the sender has memory; 0 if it does not say"/>
         <field name="keyRetentionNs" id="37" type="int64" sinceVersion="4" description="How long the sender wants request keys to be kept, in nanoseconds; 0 if it does not say"/>
+        <field name="lowestRulesVersion" id="38" type="int32" sinceVersion="5" description="Lowest state machine version that the sender runs, from 0 to rulesVersion"/>
     </sbe:message>
 </sbe:messageSchema>

@@ -1,5 +1,6 @@
 package io.ukehi.internal.consensus;
 
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.KeyTerms;
 import java.util.Arrays;
@@ -25,16 +26,19 @@ final class ClusterLimits
     private final RaftConfig config;
     private final Membership membership;
     private final Peers peers;
+    private final ClusterVersion releases;
     private boolean isLengthNews = true;
     /** Index of the configuration for which the maximum command length was computed. */
     private long lengthIndex;
     private int agreedCommandLength;
 
-    ClusterLimits(final RaftConfig config, final Membership membership, final Peers peers)
+    ClusterLimits(
+        final RaftConfig config, final Membership membership, final Peers peers, final ClusterVersion releases)
     {
         this.config = config;
         this.membership = membership;
         this.peers = peers;
+        this.releases = releases;
     }
 
     /** A member has reported a different maximum command length. */
@@ -68,7 +72,7 @@ final class ClusterLimits
     {
         final Configuration limited = current.withStateLimit(
             limit(current, current.stateLimit(), config.stateCapacity, peer -> peer.stateCapacity));
-        if (!Arrays.stream(current.members()).allMatch(this::knowsHeapLimits))
+        if (!releases.allKnowHeapLimits())
         {
             return limited;
         }
@@ -86,30 +90,10 @@ final class ClusterLimits
         final KeyTerms inForce = current.keys();
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
             .anyMatch(id -> id != config.nodeId && !peers.isPresent(peers.of(id), nowNs));
-        return mustWait || hasMemberWithoutKeys() ? inForce : new KeyTerms(
+        final KeyTerms next = new KeyTerms(
             limit(current, inForce.limit(), config.keys.limit(), peer -> peer.keyCapacity),
             limit(current, inForce.retentionNs(), config.keys.retentionNs(), peer -> peer.keyRetentionNs));
-    }
-
-    /** Whether a member is known to be of a version without request keys and named senders. */
-    boolean hasMemberWithoutKeys()
-    {
-        for (int i = 0; i < membership.peerCount(); i++)
-        {
-            final Peer peer = peers.of(membership.peer(i));
-            if (peer.isIntroduced && (0 == peer.keyCapacity || 0 == peer.keyRetentionNs))
-            {
-                return true;
-            }
-        }
-        return !config.keys.areSet();
-    }
-
-    /** A silent member may be of an older version, also in a new cluster. */
-    private boolean knowsHeapLimits(final int id)
-    {
-        final Peer peer = peers.of(id);
-        return id == config.nodeId || peer.isIntroduced && 0 != peer.timerCapacity && 0 != peer.replyCapacity;
+        return mustWait || !next.areSet() ? inForce : next;
     }
 
     private long limit(

@@ -46,7 +46,7 @@ final class ConfigurationChange
     long appendFirst()
     {
         final Configuration current = state.membership.current();
-        final boolean isForAll = Arrays.stream(current.members()).noneMatch(id -> state.peers.of(id).isOlderVersion);
+        final boolean isForAll = !state.clusterVersion.hasMemberWithoutIdentity();
         return 0 == state.config.newIdentity || !isForAll ? appender.appendNothing() :
             append(agreed(named(current).withIdentity(state.config.newIdentity)));
     }
@@ -125,7 +125,7 @@ final class ConfigurationChange
         isNews = false;
         namedIndex = state.membership.index();
         Configuration entered = named(current);
-        final boolean isUpgraded = isUpgraded(current);
+        final boolean isUpgraded = state.clusterVersion.allKnowIdentity();
         if (0 == current.identity() && 0 != state.config.newIdentity && isUpgraded)
         {
             CoverageMark.IDENTITY_GIVEN_LATER.hit();
@@ -171,14 +171,8 @@ final class ConfigurationChange
         {
             CoverageMark.RULES_RAISED.hit();
         }
-        return state.clusterLimits.withLimits(of.withRulesVersion(rulesVersion), state.nowNs());
-    }
-
-    /** Whether all members are known to be of a version whose clusters have an identity. */
-    private boolean isUpgraded(final Configuration current)
-    {
-        return Arrays.stream(current.members()).allMatch(
-            id -> id == state.nodeId || (state.peers.of(id).isIntroduced && !state.peers.of(id).isOlderVersion));
+        return state.clusterLimits.withLimits(
+            state.clusterVersion.withAgreedProtocol(of).withRulesVersion(rulesVersion), state.nowNs());
     }
 
     private int leave(final Configuration current)

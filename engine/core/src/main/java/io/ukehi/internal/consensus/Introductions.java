@@ -1,6 +1,8 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.raft.ClusterVersion;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.PeerHandler;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +86,9 @@ final class Introductions
             return false;
         }
         remember(peer, introduction);
-        final boolean knowsThisRun = 0 == introduction.runId || introduction.knownRunId == state.config.runId;
+        compareReleases(peer);
+        final boolean hasRunIds = ClusterVersion.knowsIdentity(peer.protocol);
+        final boolean knowsThisRun = !hasRunIds || introduction.knownRunId == state.config.runId;
         if (state.roundTrips.onIntroduction(peer.id, introduction, knowsThisRun, state.nowNs()))
         {
             compareClocks(peer, introduction);
@@ -96,7 +100,7 @@ final class Introductions
                 introduction.clusterTimeTerm, introduction.clusterTimeNs, peer.id == state.leaderId());
         }
         // An answer is lost if its stream is not set up yet. It counts what it answers, so it causes no further one.
-        final boolean hasHeardNothing = 0 != introduction.runId && 0 == introduction.heardCount;
+        final boolean hasHeardNothing = hasRunIds && 0 == introduction.heardCount;
         if (isNextRun || !knowsThisRun || hasHeardNothing)
         {
             // A restarted peer accepts no message before it knows this node's run id, and it waits for this answer
@@ -117,23 +121,38 @@ final class Introductions
         peer.heardNs = state.nowNs();
         peer.isIntroduced = true;
         peer.isForeign = false;
-        peer.isOlderVersion = 0 == introduction.runId;
+        peer.protocol = introduction.protocol;
         peer.isNew = introduction.isNew;
         peer.logId = introduction.logId;
         peer.membersIndex = state.membership.index();
         peer.membersDigest = introduction.membersDigest;
         peer.stateCapacity = introduction.stateCapacity;
-        peer.timerCapacity = introduction.timerCapacity;
-        peer.replyCapacity = introduction.replyCapacity;
+        peer.timerCapacity =
+            0 == introduction.timerCapacity ? Configuration.NO_TIMER_LIMIT : introduction.timerCapacity;
+        peer.replyCapacity =
+            0 == introduction.replyCapacity ? Configuration.NO_REPLY_LIMIT : introduction.replyCapacity;
         peer.keyCapacity = introduction.keyCapacity;
         peer.keyRetentionNs = introduction.keyRetentionNs;
         peer.rulesVersion = introduction.rulesVersion;
+        peer.lowestRulesVersion = introduction.lowestRulesVersion;
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
         peer.isDiskSlow = introduction.isDiskSlow;
         if (!introduction.isClaimed && !introduction.isAt(peer.address))
         {
             peer.address = introduction.addressText();
+        }
+    }
+
+    /** An older release stops at the first entry that it cannot read, and cannot tell the operator why. */
+    private void compareReleases(final Peer peer)
+    {
+        final int required = ClusterVersion.requiredBy(state.membership.current());
+        if (peer.protocol < required && !peer.isTooOld)
+        {
+            peer.isTooOld = true;
+            state.cluster.onOlderRelease(
+                peer.id, ClusterVersion.releaseOf(peer.protocol), ClusterVersion.releaseOf(required));
         }
     }
 
@@ -214,6 +233,7 @@ final class Introductions
         own.keyRetentionNs = state.config.keys.retentionNs();
         own.maxCommandLength = state.config.maxCommandLength;
         own.rulesVersion = state.config.rulesVersion;
+        own.lowestRulesVersion = state.config.lowestRulesVersion;
         own.isDiskFull = state.log.isFull();
         own.isDiskSlow = state.disk.isSlow();
         own.term = state.term();

@@ -1,5 +1,6 @@
 package io.ukehi.internal.consensus;
 
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.Introduction;
 
@@ -40,19 +41,19 @@ final class Peer
     /** The content of its last introduction in the present run. */
     boolean isIntroduced;
     boolean isNew;
-    boolean isOlderVersion;
+    int protocol = ClusterVersion.UNKNOWN;
     long logId;
     /** Index of the configuration that was in force here at that time. */
     long membersIndex;
     long membersDigest;
     long stateCapacity = Configuration.NO_STATE_LIMIT;
-    /** These four are 0 if its version knows no such limits, and cannot read a configuration that has them. */
     int timerCapacity;
     long replyCapacity;
     long keyCapacity;
     long keyRetentionNs;
     int maxCommandLength;
     int rulesVersion;
+    int lowestRulesVersion;
     /** The peer's priority as a leader; less than any priority until it is known. */
     int priority = -1;
     boolean isDiskFull;
@@ -62,6 +63,8 @@ final class Peer
     long foreignIdentity;
     /** Whether it was heard from another cluster, and has not introduced itself as a member of this one since. */
     boolean isForeign;
+    /** Whether the operator was told that this run's release is too old for the cluster. */
+    boolean isTooOld;
     boolean isClockOff;
     long epochDifferenceNs;
     boolean isTold;

@@ -1,6 +1,7 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -54,7 +55,7 @@ final class Peers
         int count = 1;
         for (final Peer peer : peers.values())
         {
-            if (peer.isIntroduced && !peer.isOlderVersion)
+            if (ClusterVersion.knowsIdentity(peer.protocol))
             {
                 differences[count++] = peer.epochDifferenceNs;
             }

@@ -6,6 +6,7 @@ import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
@@ -518,7 +519,7 @@ public final class Raft implements PeerHandler
         {
             return false;
         }
-        if (!peer.isNew && (!peer.isOlderVersion || state.membership.isAlone()))
+        if (!peer.isNew && (ClusterVersion.knowsIdentity(peer.protocol) || state.membership.isAlone()))
         {
             onCluster(fromId, introduction.identity);
         }
@@ -546,7 +547,13 @@ public final class Raft implements PeerHandler
     /** Whether a member is known to be of a version without request keys and named senders. */
     public boolean hasMemberWithoutKeys()
     {
-        return state.clusterLimits.hasMemberWithoutKeys();
+        return state.clusterVersion.hasMemberWithoutKeys() || !state.config.keys.areSet();
+    }
+
+    /** What the members have said of their releases. */
+    public ClusterVersion clusterVersion()
+    {
+        return state.clusterVersion;
     }
 
     /** Longest command that all members accept, as far as known, in bytes; see {@link RaftConfig}. */

@@ -54,6 +54,8 @@ public final class RaftConfig
     public KeyTerms keys = KeyTerms.NONE;
     /** Highest state machine version that this member supports. */
     public int rulesVersion;
+    /** Lowest state machine version that this member runs, from 0 to {@link #rulesVersion}. */
+    public int lowestRulesVersion;
     /** Longest command that this member accepts, in bytes; 0 if unknown. */
     public int maxCommandLength;
 

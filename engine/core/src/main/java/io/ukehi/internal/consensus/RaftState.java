@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.AckKind;
 import io.ukehi.internal.raft.ClusterListener;
 import io.ukehi.internal.raft.ClusterMemory;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
@@ -42,6 +43,8 @@ final class RaftState
     final ListeningClock listening;
     final RoundTrips roundTrips;
     final Peers peers;
+    final HeardMembers heard = new HeardMembers(this);
+    final ClusterVersion clusterVersion = new ClusterVersion(heard);
     final ClusterLimits clusterLimits;
     final DiskWatch disk;
     /** Correction of this node's wall clock, towards the median of all members. */
@@ -91,7 +94,7 @@ final class RaftState
             config.nodeId, config.logId, config.configuration, config.configurationIndex);
         this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
         this.peers = new Peers(membership, config.introductionIntervalNs);
-        this.clusterLimits = new ClusterLimits(config, membership, peers);
+        this.clusterLimits = new ClusterLimits(config, membership, peers, clusterVersion);
         this.disk = new DiskWatch(config, log);
         this.log = log;
         this.hardState = hardState;

@@ -2,6 +2,7 @@ package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.raft.ClaimedMemberException;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Introduction;
 
 /**
@@ -95,8 +96,9 @@ final class RunIds
         peer.isIntroduced = false;
         peer.foreignIdentity = 0;
         peer.hasKeptRunning = false;
-        // A member of 0.2.0 or before tells neither its term nor its log.
-        peer.isLogShort = introduction.term > 0 && introduction.lastIndex < peer.acknowledgedIndex;
+        peer.isTooOld = false;
+        peer.isLogShort =
+            ClusterVersion.tellsLogEnd(introduction.protocol) && introduction.lastIndex < peer.acknowledgedIndex;
         peer.acknowledgedIndex = 0;
     }
 

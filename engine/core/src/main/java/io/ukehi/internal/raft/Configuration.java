@@ -19,7 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * vote as before. A log id of 0 is unknown; the leader adds it later. The first leader chooses a random <b>identity</b>
  * for the cluster, which never changes. The <b>state limit</b> is the greatest state that the members have agreed to
  * hold. The <b>timer limit</b> and the <b>reply limit</b> do the same for what the engine keeps beside that state,
- * and the <b>key limit</b> and <b>key retention</b> for the table of request keys.
+ * and the <b>key limit</b> and <b>key retention</b> for the table of request keys. The <b>protocol</b> names the
+ * release of Ukehi that all members have reached: see {@link ClusterVersion}.
  */
 public final class Configuration
 {
@@ -57,9 +58,16 @@ public final class Configuration
 
     /** What all members have in common. */
     record Cluster(
-        long identity, long stateLimit, int rulesVersion, int timerLimit, long replyLimit, KeyTerms keys)
+        long identity, long stateLimit, Versions versions, int timerLimit, long replyLimit, KeyTerms keys)
     {
-        static final Cluster NONE = new Cluster(0, NO_STATE_LIMIT, 0, NO_TIMER_LIMIT, NO_REPLY_LIMIT, KeyTerms.NONE);
+        static final Cluster NONE =
+            new Cluster(0, NO_STATE_LIMIT, Versions.NONE, NO_TIMER_LIMIT, NO_REPLY_LIMIT, KeyTerms.NONE);
+    }
+
+    /** The agreed versions of Ukehi and of the state machine. */
+    record Versions(int protocol, int rules, boolean isRulesHeld)
+    {
+        static final Versions NONE = new Versions(ClusterVersion.UNKNOWN, 0, false);
     }
 
     /** What is known of a member beside its part. */
@@ -406,55 +414,84 @@ public final class Configuration
     /** The state machine version that is in force. */
     public int rulesVersion()
     {
-        return cluster.rulesVersion;
+        return cluster.versions.rules;
+    }
+
+    /** Whether an operator holds the state machine version, so that no leader raises it by itself. */
+    public boolean isRulesHeld()
+    {
+        return cluster.versions.isRulesHeld;
+    }
+
+    /** The agreed peer protocol; {@link ClusterVersion#UNKNOWN} until all members have run 0.5.0 or later. */
+    public int protocol()
+    {
+        return cluster.versions.protocol;
     }
 
     /** The same members, of a cluster that has an identity. */
     public Configuration withIdentity(final long newIdentity)
     {
         return withCluster(
-            new Cluster(newIdentity, stateLimit(), rulesVersion(), timerLimit(), replyLimit(), keys()));
+            new Cluster(newIdentity, stateLimit(), cluster.versions, timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with another limit; only of a cluster that has an identity. */
     public Configuration withStateLimit(final long newStateLimit)
     {
         return withCluster(
-            new Cluster(identity(), newStateLimit, rulesVersion(), timerLimit(), replyLimit(), keys()));
+            new Cluster(identity(), newStateLimit, cluster.versions, timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with another state machine version. */
     public Configuration withRulesVersion(final int newRulesVersion)
     {
-        return withCluster(
-            new Cluster(identity(), stateLimit(), newRulesVersion, timerLimit(), replyLimit(), keys()));
+        return withVersions(new Versions(protocol(), newRulesVersion, isRulesHeld()));
+    }
+
+    /** The same members, with or without the operator's hold; only if {@link ClusterVersion#hasHolds}. */
+    public Configuration withRulesHeld(final boolean isHeld)
+    {
+        return withVersions(new Versions(protocol(), rulesVersion(), isHeld));
+    }
+
+    /** The same members, with an agreed peer protocol of 5 or more. Older releases cannot read any. */
+    public Configuration withProtocol(final int newProtocol)
+    {
+        return withVersions(new Versions(newProtocol, rulesVersion(), isRulesHeld()));
+    }
+
+    private Configuration withVersions(final Versions versions)
+    {
+        return withCluster(new Cluster(identity(), stateLimit(), versions, timerLimit(), replyLimit(), keys()));
     }
 
     /** The same members, with other limits of timers and kept replies. Older versions cannot read any limit. */
     public Configuration withHeapLimits(final int newTimerLimit, final long newReplyLimit)
     {
         return withCluster(
-            new Cluster(identity(), stateLimit(), rulesVersion(), newTimerLimit, newReplyLimit, keys()));
+            new Cluster(identity(), stateLimit(), cluster.versions, newTimerLimit, newReplyLimit, keys()));
     }
 
     /** The same members, with other terms for request keys. Older versions cannot read any. */
     public Configuration withKeys(final KeyTerms newKeys)
     {
-        return withCluster(new Cluster(identity(), stateLimit(), rulesVersion(), timerLimit(), replyLimit(), newKeys));
+        return withCluster(
+            new Cluster(identity(), stateLimit(), cluster.versions, timerLimit(), replyLimit(), newKeys));
     }
 
     /**
-     * The same members, with the state machine version and the limits of timers, replies and keys under which another
+     * The same members, with the versions, the hold and the limits of timers, replies and keys under which another
      * cluster has left its state. The new cluster applies commands before its leader has heard all members, and needs
      * limits meanwhile.
      */
     public Configuration succeeding(final Configuration earlier)
     {
-        return withRulesVersion(earlier.rulesVersion()).withHeapLimits(earlier.timerLimit(), earlier.replyLimit())
+        return withVersions(earlier.cluster.versions).withHeapLimits(earlier.timerLimit(), earlier.replyLimit())
             .withKeys(earlier.keys());
     }
 
-    /** The same members, with the identity, limits and state machine version of another configuration. */
+    /** The same members, with the identity, limits and versions of another configuration. */
     public Configuration withClusterOf(final Configuration other)
     {
         return withCluster(other.cluster);

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.ukehi.internal.raft.Configuration.Cluster;
 import io.ukehi.internal.raft.Configuration.Details;
+import io.ukehi.internal.raft.Configuration.Versions;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
@@ -15,24 +16,27 @@ import org.agrona.MutableDirectBuffer;
  *   0         1        2        3          4       8          16            24            28            36
  *  +---------+--------+--------+----------+-------+----------+-------------+-------------+-------------+- -
  *  | version | old    | voters | learners | rules | identity | state limit | timer limit | reply limit |
- *  | = 5     | voters |        |          | int32 | int64    | int64       | int32       | int64       |
+ *  | = 6     | voters |        |          | int32 | int64    | int64       | int32       | int64       |
  *  +---------+--------+--------+----------+-------+----------+-------------+-------------+-------------+- -
- *   36          44              52
- *  +-----------+---------------+--------------------+----------------------------------------------------------+
- *  | key limit | key retention | ids, int32 each:   | for each member, by rising id:                           |
- *  | int64     | int64         | old, new, learners | int64 log id, uint8 flags, uint16 length, ASCII endpoint |
- *  +-----------+---------------+--------------------+----------------------------------------------------------+
+ *   36          44              52         54       56
+ *  +-----------+---------------+----------+--------+--------------------+--------------------------------+
+ *  | key limit | key retention | protocol | hold   | ids, int32 each:   | for each member, by rising id: |
+ *  | int64     | int64         | uint16   | uint16 | old, new, learners | int64 log id, uint8 flags,     |
+ *  |           |               |          | 0 or 1 |                    | uint16 length, ASCII endpoint  |
+ *  +-----------+---------------+----------+--------+--------------------+--------------------------------+
  * </pre>
  * The field "rules" is the state machine version. Numbers are little-endian; the ids of each set rise. A set of old
  * voters that is not empty makes the configuration joint. Flag 1: a learner that votes again when it is back.
  * <p>
- * A configuration is written in the oldest version that can hold it, so that older members read it. Version 4 has no
- * limits of timers, replies and keys. Version 3 is version 4 with state machine version 0. Version 2 has neither
- * identity nor state limit. Version 1, which is only read, has no log ids and no flags either.
+ * A configuration is written in the oldest version that can hold it, so that older members read it. Version 5 has no
+ * protocol and no hold. Version 4 has no limits of timers, replies and keys either. Version 3 is version 4 with state
+ * machine version 0. Version 2 has neither identity nor state limit. Version 1, which is only read, has no log ids and
+ * no flags either.
  */
 final class ConfigurationFormat
 {
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
+    private static final int VERSION_WITHOUT_PROTOCOL = 5;
     private static final int VERSION_WITHOUT_HEAP_LIMITS = 4;
     private static final int VERSION_WITHOUT_RULES = 3;
     private static final int VERSION_WITHOUT_IDENTITY = 2;
@@ -44,7 +48,10 @@ final class ConfigurationFormat
     private static final int REPLY_LIMIT_OFFSET = TIMER_LIMIT_OFFSET + Integer.BYTES;
     private static final int KEY_LIMIT_OFFSET = REPLY_LIMIT_OFFSET + Long.BYTES;
     private static final int KEY_RETENTION_OFFSET = KEY_LIMIT_OFFSET + Long.BYTES;
-    private static final int IDS_OFFSET = KEY_RETENTION_OFFSET + Long.BYTES;
+    private static final int PROTOCOL_OFFSET = KEY_RETENTION_OFFSET + Long.BYTES;
+    private static final int HOLD_OFFSET = PROTOCOL_OFFSET + Short.BYTES;
+    private static final int IDS_OFFSET = HOLD_OFFSET + Short.BYTES;
+    private static final int IDS_OFFSET_WITHOUT_PROTOCOL = PROTOCOL_OFFSET;
     private static final int IDS_OFFSET_WITHOUT_HEAP_LIMITS = TIMER_LIMIT_OFFSET;
     private static final int IDS_OFFSET_WITHOUT_IDENTITY = IDENTITY_OFFSET;
     private static final int FLAGS_OFFSET = Long.BYTES;
@@ -71,11 +78,13 @@ final class ConfigurationFormat
 
     private static int idsOffset(final int version)
     {
-        if (version <= VERSION_WITHOUT_IDENTITY)
+        return switch (version)
         {
-            return IDS_OFFSET_WITHOUT_IDENTITY;
-        }
-        return VERSION == version ? IDS_OFFSET : IDS_OFFSET_WITHOUT_HEAP_LIMITS;
+            case VERSION -> IDS_OFFSET;
+            case VERSION_WITHOUT_PROTOCOL -> IDS_OFFSET_WITHOUT_PROTOCOL;
+            case VERSION_WITHOUT_HEAP_LIMITS, VERSION_WITHOUT_RULES -> IDS_OFFSET_WITHOUT_HEAP_LIMITS;
+            default -> IDS_OFFSET_WITHOUT_IDENTITY;
+        };
     }
 
     /** See {@link Configuration#encode}. */
@@ -91,12 +100,17 @@ final class ConfigurationFormat
             buffer.putLong(offset + IDENTITY_OFFSET, members.identity(), LITTLE_ENDIAN);
             buffer.putLong(offset + STATE_LIMIT_OFFSET, members.stateLimit(), LITTLE_ENDIAN);
         }
-        if (VERSION == version)
+        if (version > VERSION_WITHOUT_HEAP_LIMITS)
         {
             buffer.putInt(offset + TIMER_LIMIT_OFFSET, members.timerLimit(), LITTLE_ENDIAN);
             buffer.putLong(offset + REPLY_LIMIT_OFFSET, members.replyLimit(), LITTLE_ENDIAN);
             buffer.putLong(offset + KEY_LIMIT_OFFSET, members.keys().limit(), LITTLE_ENDIAN);
             buffer.putLong(offset + KEY_RETENTION_OFFSET, members.keys().retentionNs(), LITTLE_ENDIAN);
+        }
+        if (version > VERSION_WITHOUT_PROTOCOL)
+        {
+            buffer.putShort(offset + PROTOCOL_OFFSET, (short)members.protocol(), LITTLE_ENDIAN);
+            buffer.putShort(offset + HOLD_OFFSET, (short)(members.isRulesHeld() ? 1 : 0), LITTLE_ENDIAN);
         }
         int position = offset + idsOffset(version);
         for (int i = 0; i < sets.length; i++)
@@ -121,10 +135,14 @@ final class ConfigurationFormat
 
     private static int version(final Configuration members)
     {
+        if (ClusterVersion.UNKNOWN != members.protocol())
+        {
+            return VERSION;
+        }
         if (Configuration.NO_TIMER_LIMIT != members.timerLimit() ||
             Configuration.NO_REPLY_LIMIT != members.replyLimit() || members.keys().areSet())
         {
-            return VERSION;
+            return VERSION_WITHOUT_PROTOCOL;
         }
         if (0 != members.rulesVersion())
         {
@@ -184,22 +202,30 @@ final class ConfigurationFormat
         }
         final long identity = buffer.getLong(offset + IDENTITY_OFFSET, LITTLE_ENDIAN);
         final long stateLimit = buffer.getLong(offset + STATE_LIMIT_OFFSET, LITTLE_ENDIAN);
-        final int timerLimit = VERSION == version ?
+        final boolean hasHeapLimits = version > VERSION_WITHOUT_HEAP_LIMITS;
+        final int timerLimit = hasHeapLimits ?
             buffer.getInt(offset + TIMER_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_TIMER_LIMIT;
-        final long replyLimit = VERSION == version ?
+        final long replyLimit = hasHeapLimits ?
             buffer.getLong(offset + REPLY_LIMIT_OFFSET, LITTLE_ENDIAN) : Configuration.NO_REPLY_LIMIT;
-        final KeyTerms keys = VERSION != version ? KeyTerms.NONE : new KeyTerms(
+        final KeyTerms keys = !hasHeapLimits ? KeyTerms.NONE : new KeyTerms(
             buffer.getLong(offset + KEY_LIMIT_OFFSET, LITTLE_ENDIAN),
             buffer.getLong(offset + KEY_RETENTION_OFFSET, LITTLE_ENDIAN));
+        final int protocol = VERSION == version ?
+            buffer.getShort(offset + PROTOCOL_OFFSET, LITTLE_ENDIAN) : ClusterVersion.UNKNOWN;
+        final int hold = VERSION == version ? buffer.getShort(offset + HOLD_OFFSET, LITTLE_ENDIAN) : 0;
         final boolean isOfVersion = switch (version)
         {
             case VERSION_WITHOUT_RULES -> 0 == rules;
             case VERSION_WITHOUT_HEAP_LIMITS -> 0 != rules;
-            default -> keys.areSet() || KeyTerms.NONE.equals(keys) &&
+            case VERSION_WITHOUT_PROTOCOL -> keys.areSet() || KeyTerms.NONE.equals(keys) &&
                 (Configuration.NO_TIMER_LIMIT != timerLimit || Configuration.NO_REPLY_LIMIT != replyLimit);
+            // After a later protocol, the log may have entries that this release would misread.
+            default -> (keys.areSet() || KeyTerms.NONE.equals(keys)) && (0 == hold || 1 == hold) &&
+                protocol >= ClusterVersion.WITH_CHECKS && protocol <= ClusterVersion.PRESENT;
         };
+        final Versions versions = new Versions(protocol, rules, 1 == hold);
         return isOfVersion && rules >= 0 && stateLimit >= 0 && timerLimit > 0 && replyLimit > 0 ?
-            new Cluster(identity, stateLimit, rules, timerLimit, replyLimit, keys) : null;
+            new Cluster(identity, stateLimit, versions, timerLimit, replyLimit, keys) : null;
     }
 
     private static Map<Integer, Details> decodeDetails(

@@ -11,6 +11,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Introduction
 {
+    /** Version of the sender's peer protocol, from the message's header: see {@link ClusterVersion}. */
+    public int protocol = ClusterVersion.PRESENT;
     /** Identity of the sender's cluster; 0 if it knows of none. */
     public long identity;
     /** The sender's current run id, not 0; 0 if it is of a version that has none. */
@@ -57,6 +59,8 @@ public final class Introduction
     public int maxCommandLength;
     /** Highest state machine version that the sender supports. */
     public int rulesVersion;
+    /** Lowest state machine version that the sender runs. */
+    public int lowestRulesVersion;
     /** The sender's priority as a leader, 0 or more. */
     public int priority;
     /** The sender's port for clients; 0 if it does not say. */

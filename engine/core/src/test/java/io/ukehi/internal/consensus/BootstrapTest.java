@@ -208,6 +208,7 @@ class BootstrapTest
         solo.introduce(2, 0);
         final Introduction older = solo.introductionOf(3, 0);
         older.runId = 0;
+        older.protocol = 1;
         solo.raft.onIntroduction(3, older);
         solo.lead();
         commitAll();

@@ -1,5 +1,6 @@
 package io.ukehi.internal.consensus;
 
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.InMemoryCluster;
 import io.ukehi.internal.raft.Introduction;
@@ -9,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the members agree on: node 1 leads three. */
 class ClusterLimitsTest
@@ -52,6 +55,7 @@ class ClusterLimitsTest
         introduce(2, 1, 300);
         final Introduction older = solo.introductionOf(3, 0);
         older.runId = 0;
+        older.protocol = 1;
         solo.raft.onIntroduction(3, older);
         solo.lead();
         assertEquals(Configuration.NO_STATE_LIMIT, agree());
@@ -83,6 +87,7 @@ class ClusterLimitsTest
     private void introduceHeap(final int fromId, final int timerCapacity, final long replyCapacity)
     {
         final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.protocol = 0 == timerCapacity ? 3 : 4;
         introduction.timerCapacity = timerCapacity;
         introduction.replyCapacity = replyCapacity;
         solo.raft.onIntroduction(fromId, introduction);
@@ -179,6 +184,7 @@ class ClusterLimitsTest
     private void introduceKeys(final int fromId, final long keyCapacity)
     {
         final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.protocol = 0 == keyCapacity ? 3 : 4;
         introduction.timerCapacity = 50;
         introduction.replyCapacity = 5000;
         introduction.keyCapacity = keyCapacity;
@@ -232,5 +238,37 @@ class ClusterLimitsTest
         solo.raft.onIntroduction(2, introduction);
         assertEquals(List.of("commands of 2 up to 50, not 100"), solo.operator.heard);
         assertEquals(50, solo.raft.maxCommandLength());
+    }
+
+    private void introduceRelease(final int fromId, final int protocol)
+    {
+        final Introduction introduction = solo.introductionOf(fromId, 1);
+        introduction.protocol = protocol;
+        solo.raft.onIntroduction(fromId, introduction);
+    }
+
+    @Test
+    void shouldAgreeOnAReleaseWhenAllArePresentWithItAndReportAnOlderOneAfterwards()
+    {
+        lead(500);
+        introduceRelease(3, 5);
+        solo.listen(TimeUnit.MINUTES.toNanos(1)).lead();
+        introduceRelease(2, 4);
+        agree();
+        assertEquals(2, solo.raft.clusterVersion().awaitedMember());
+        introduceRelease(2, 6);
+        agree();
+        assertEquals(3, solo.raft.clusterVersion().awaitedMember(), "member 3 is down");
+        assertFalse(ClusterVersion.hasChecks(solo.raft.configuration()));
+
+        introduceRelease(3, 5);
+        agree();
+        assertTrue(ClusterVersion.hasChecks(solo.raft.configuration()));
+
+        introduceRelease(3, 4);
+        introduceRelease(3, 4);
+        agree();
+        assertEquals(5, solo.raft.configuration().protocol());
+        assertEquals(List.of("3 runs 0.4.0, not 0.5.0"), solo.operator.heard);
     }
 }

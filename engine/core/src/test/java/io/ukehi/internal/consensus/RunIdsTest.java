@@ -86,6 +86,7 @@ class RunIdsTest
         introduction.heardCount = 2;
         assertEquals(0, answersTo(2, introduction));
         final Introduction ofOlderVersion = new Introduction();
+        ofOlderVersion.protocol = 1;
         ofOlderVersion.address.wrap("host3:9001".getBytes(StandardCharsets.US_ASCII));
         answersTo(3, ofOlderVersion);
         assertEquals(0, answersTo(3, ofOlderVersion), "it counts nothing");

@@ -28,6 +28,7 @@ class ConfigurationTest
             SIMPLE, JOINT, Configuration.ofVoters(5), SIMPLE.withIdentity(7).withStateLimit(8),
             JOINT.withIdentity(7).withRulesVersion(9), Configuration.ofVoters(5).withRulesVersion(9),
             JOINT.withIdentity(7).withStateLimit(8).withRulesVersion(9).withHeapLimits(10, 11),
+            SIMPLE.withProtocol(5), JOINT.withRulesVersion(9).withHeapLimits(1, 2).withProtocol(5).withRulesHeld(true),
             SIMPLE.withHeapLimits(1, Configuration.NO_REPLY_LIMIT),
             SIMPLE.withHeapLimits(Configuration.NO_TIMER_LIMIT, 1)})
         {
@@ -46,6 +47,20 @@ class ConfigurationTest
         assertEquals(3, SIMPLE.withIdentity(7).withStateLimit(8).toBytes()[0]);
         assertEquals(4, SIMPLE.withIdentity(7).withRulesVersion(9).toBytes()[0]);
         assertEquals(5, SIMPLE.withIdentity(7).withHeapLimits(10, 11).toBytes()[0]);
+        assertEquals(6, SIMPLE.withIdentity(7).withProtocol(5).toBytes()[0]);
+    }
+
+    @Test
+    void shouldReadNothingWhenTheMembersHaveAgreedOnALaterRelease()
+    {
+        assertNull(Configuration.decode(SIMPLE.withProtocol(ClusterVersion.PRESENT + 1).toBytes()));
+    }
+
+    @Test
+    void shouldPassVersionsAndHoldOnToARestoredCluster()
+    {
+        final Configuration earlier = SIMPLE.withProtocol(5).withRulesVersion(3).withRulesHeld(true);
+        assertEquals(earlier, SIMPLE.succeeding(earlier.withIdentity(7)));
     }
 
     @Test

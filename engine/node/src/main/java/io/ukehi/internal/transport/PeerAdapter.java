@@ -220,14 +220,16 @@ public final class PeerAdapter implements FragmentHandler
     private static int blockLength(final int templateId, final int version)
     {
         final int newestLength = blockLength(templateId);
-        if (IntroductionDecoder.TEMPLATE_ID == templateId && version < IntroductionDecoder.termSinceVersion())
+        if (IntroductionDecoder.TEMPLATE_ID == templateId)
         {
-            return MIN_VERSION == version ?
-                IntroductionDecoder.runNumberEncodingOffset() : IntroductionDecoder.termEncodingOffset();
-        }
-        if (IntroductionDecoder.TEMPLATE_ID == templateId && version < IntroductionDecoder.timerCapacitySinceVersion())
-        {
-            return IntroductionDecoder.timerCapacityEncodingOffset();
+            return switch (version)
+            {
+                case 1 -> IntroductionDecoder.runNumberEncodingOffset();
+                case 2 -> IntroductionDecoder.termEncodingOffset();
+                case 3 -> IntroductionDecoder.timerCapacityEncodingOffset();
+                case 4 -> IntroductionDecoder.lowestRulesVersionEncodingOffset();
+                default -> newestLength;
+            };
         }
         return MIN_VERSION != version || Envelope.UNKNOWN == newestLength ?
             newestLength : newestLength - SPEAKER_LENGTH;
@@ -443,7 +445,7 @@ public final class PeerAdapter implements FragmentHandler
             return fault;
         }
         if (restLength < 1 || restLength > MAX_ADDRESS_LENGTH || 0 == introduction.logId() ||
-            introduction.priority() < 0 ||
+            introduction.priority() < 0 || lowestRulesVersion() < 0 ||
             (envelope.version() > MIN_VERSION &&
                 (introduction.stateCapacity() < 0 || introduction.maxCommandLength() < 0 ||
                     introduction.rulesVersion() < 0)) ||
@@ -458,6 +460,12 @@ public final class PeerAdapter implements FragmentHandler
         return null;
     }
 
+    private int lowestRulesVersion()
+    {
+        return envelope.version() >= IntroductionDecoder.lowestRulesVersionSinceVersion() ?
+            introduction.lowestRulesVersion() : 0;
+    }
+
     private boolean hasHeapCapacities()
     {
         return envelope.version() >= IntroductionDecoder.timerCapacitySinceVersion();
@@ -465,6 +473,7 @@ public final class PeerAdapter implements FragmentHandler
 
     private void read(final boolean hasRunId)
     {
+        said.protocol = envelope.version();
         said.logId = introduction.logId();
         said.priority = introduction.priority();
         said.identity = hasRunId ? introduction.identity() : 0;
@@ -483,6 +492,7 @@ public final class PeerAdapter implements FragmentHandler
         said.stateCapacity = hasRunId ? introduction.stateCapacity() : Configuration.NO_STATE_LIMIT;
         said.maxCommandLength = hasRunId ? introduction.maxCommandLength() : 0;
         said.rulesVersion = hasRunId ? introduction.rulesVersion() : 0;
+        said.lowestRulesVersion = lowestRulesVersion();
         said.isDiskFull = hasRunId && Flag.YES.value() == introduction.isDiskFullRaw();
         said.isNew = hasRunId && Flag.YES.value() == introduction.isNewRaw();
         said.isClaimed = hasRunId && Flag.YES.value() == introduction.isClaimedRaw();

@@ -250,7 +250,8 @@ public final class PeerPublisher implements PeerSender
             .timerCapacity(of.timerCapacity)
             .replyCapacity(of.replyCapacity)
             .keyCapacity(of.keyCapacity)
-            .keyRetentionNs(of.keyRetentionNs);
+            .keyRetentionNs(of.keyRetentionNs)
+            .lowestRulesVersion(of.lowestRulesVersion);
         final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         seal.seal(buffer, 0, length, of.address, 0, addressLength);
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);

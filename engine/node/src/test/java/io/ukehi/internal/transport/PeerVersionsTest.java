@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ukehi.codecs.peer.IntroductionDecoder;
 import io.ukehi.internal.aeron.DropReason;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Introduction;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class PeerVersionsTest extends PeerMessageTest
 {
     private static final int SPEAKER_LENGTH = 16;
+    private static final int LATER = ClusterVersion.PRESENT + 1;
 
     @Test
     void shouldDropBlocksOfAnotherLengthThanTheirVersionHas()
@@ -43,7 +45,7 @@ class PeerVersionsTest extends PeerMessageTest
             final int template = TEMPLATES[i % TEMPLATES.length];
             final String expected = PeerMessageSamples.sendRandom(publisher, template, random);
             final byte[] later = withLongerBlock(link.message, 1 + random.nextInt(40));
-            patchShort(later, VERSION_OFFSET, 5 + random.nextInt(251));
+            patchShort(later, VERSION_OFFSET, LATER + random.nextInt(256 - LATER));
             handler.lines.clear();
             adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
             assertEquals(List.of(expected), handler.lines);
@@ -128,6 +130,27 @@ class PeerVersionsTest extends PeerMessageTest
     }
 
     @Test
+    void shouldTellTheProtocolAndReadTheFourthWithoutALowestVersion()
+    {
+        final PeerMessageSamples.KeepingLink link = new PeerMessageSamples.KeepingLink();
+        final Introduction own = PeerMessageSamples.introduction(1, 0, "a");
+        own.rulesVersion = 3;
+        own.lowestRulesVersion = 2;
+        new PeerPublisher(CLUSTER_ID, GROUP_ID, FROM_ID, link).sendIntroduction(PeerMessageSamples.TO_ID, own);
+        final int blockLength = IntroductionDecoder.lowestRulesVersionEncodingOffset();
+        final byte[] fourth = Arrays.copyOf(link.message, HEADER_LENGTH + blockLength + 1);
+        fourth[fourth.length - 1] = 'a';
+        patchShort(patchShort(fourth, 0, blockLength), VERSION_OFFSET, 4);
+        adapter.introductions((fromId, said) ->
+            handler.lines.add(said.protocol + ": " + said.lowestRulesVersion + " to " + said.rulesVersion));
+
+        adapter.onMessage(new UnsafeBuffer(link.message), 0, link.message.length);
+        adapter.onMessage(new UnsafeBuffer(fourth), 0, fourth.length);
+
+        assertEquals(List.of(ClusterVersion.PRESENT + ": 2 to 3", "4: 0 to 3"), handler.lines);
+    }
+
+    @Test
     void shouldDropAnIntroductionWithANegativeCapacity()
     {
         expectDrop(DropReason.MALFORMED, introductionWith(-1, 6));
@@ -167,7 +190,7 @@ class PeerVersionsTest extends PeerMessageTest
     void shouldReadLaterVersionsWhoseBlockHasDataBehindIt()
     {
         final byte[] later = Arrays.copyOf(message(5), 8 + 64 + 20);
-        patchShort(later, VERSION_OFFSET, 5);
+        patchShort(later, VERSION_OFFSET, LATER);
         adapter.onMessage(new UnsafeBuffer(later), 0, later.length);
         assertEquals(1, handler.lines.size());
     }
@@ -181,7 +204,7 @@ class PeerVersionsTest extends PeerMessageTest
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0x100));
             expectDrop(DropReason.UNSUPPORTED_VERSION, patchShort(message(template), VERSION_OFFSET, 0xFFFF));
 
-            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, 5);
+            final byte[] shorter = patchShort(message(template), VERSION_OFFSET, LATER);
             expectDrop(DropReason.MALFORMED, patchShort(shorter, 0, shortAt(shorter, 0) - 1));
         }
     }
