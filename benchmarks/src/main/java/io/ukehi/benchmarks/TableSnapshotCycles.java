@@ -96,7 +96,7 @@ final class TableSnapshotCycles
     private void start()
     {
         machine = new Transfers();
-        sole.newReplica(machine).snapshots(store, SnapshotPolicy.BY_HAND).inNode(null, false).start();
+        sole.newReplica(machine).snapshots(store, SnapshotPolicy.BY_HAND).start();
     }
 
     private void fill()

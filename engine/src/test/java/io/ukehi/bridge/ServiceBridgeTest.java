@@ -3,6 +3,7 @@ package io.ukehi.bridge;
 import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.cluster.client.ClusterException;
+import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -10,9 +11,13 @@ import io.aeron.logbuffer.BufferClaim;
 import io.ukehi.internal.aeron.NamedDirectory;
 import io.ukehi.sim.SimApplication;
 import io.ukehi.sim.Simulate;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
 import io.ukehi.testkit.StateMachineTester;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
@@ -413,5 +418,46 @@ class ServiceBridgeTest
             service.snapshotFault = publication -> publication.offer(new UnsafeBuffer(new byte[Integer.BYTES]));
             return service;
         }, 20));
+    }
+
+    @Test
+    void shouldWorkBehindOtherServicesAndReportWhatItLacks()
+    {
+        final StateMachineTester<StateMachine> wrapped = new StateMachineTester<>(
+            () -> new ForwardingStateMachine(new ServiceBridge(1, ScriptedService::new, context()))
+            {
+                @Override
+                public void onStart(final Services ofEngine)
+                {
+                    final InvocationHandler handler = (proxy, method, args) -> "report".equals(method.getName()) ?
+                        errors.add((Throwable)args[0]) : method.invoke(ofEngine, args);
+                    super.onStart((Services)Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[]{Services.class}, handler));
+                }
+            });
+        wrapped.apply("count".getBytes());
+        assertTrue(wrapped.restart());
+        assertFalse(errors.isEmpty());
+        errors.forEach(error -> assertTrue(error.getMessage().contains("in place of the node's"), error::toString));
+    }
+
+    /** The first term begins before the first decision, while the digest still covers the timers. */
+    @Tag("long")
+    @Test
+    void shouldLetTheSimulatorAcceptATimerThatANewLeaderSets()
+    {
+        simulate(() -> new ScriptedService()
+        {
+            @Override
+            public void onNewLeadershipTermEvent(
+                final long termId, final long position, final long timestamp, final long termPosition,
+                final int leaderId, final int logSessionId, final TimeUnit unit, final int appVersion)
+            {
+                if (Cluster.Role.LEADER == role)
+                {
+                    cluster.scheduleTimer(9, timestamp + 10);
+                }
+            }
+        }, 2);
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
@@ -13,6 +14,7 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.UnknownRulesException;
+import io.ukehi.testkit.StateMachineTester;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -194,5 +196,39 @@ class RulesVersionTest
             add(cluster.start().awaitLeader(), 1);
             assertEquals(5, sums[1].total);
         }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldStopRatherThanReplayAVersionWhoseCodeIsRemoved() throws Exception
+    {
+        try (TestCluster cluster = new TestCluster(directory, 1).settings(this::configure))
+        {
+            add(cluster.start().awaitLeader(), 1);
+            cluster.stop(1);
+            programs[1] = 2;
+            lowest = 1;
+            final UkehiNode node = cluster.start(1);
+            Await.await(() -> null != node.failure());
+            assertEquals(0, ((UnknownRulesException)node.failure()).version());
+            assertTrue(node.failure().getMessage().contains("only the code of versions 1 to 2"));
+            assertEquals(0, sums[1].total);
+        }
+    }
+
+    @Test
+    void shouldLoadNoSnapshotOfAVersionWhoseCodeIsRemoved()
+    {
+        final StateMachineTester<Sum> tester = new StateMachineTester<>(() -> new Sum(lowest, lowest));
+        tester.apply(new byte[Long.BYTES]);
+        lowest = 1;
+        assertEquals(0, assertThrows(UnknownRulesException.class, tester::restart).version());
+    }
+
+    @Test
+    void shouldRefuseALowestVersionOutsideOfTheKnownOnes()
+    {
+        assertThrows(IllegalArgumentException.class, () -> new StateMachineTester<>(() -> new Sum(3, 2)));
+        assertThrows(IllegalArgumentException.class, () -> new StateMachineTester<>(() -> new Sum(-1, 2)));
     }
 }

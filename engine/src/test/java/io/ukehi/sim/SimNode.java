@@ -142,7 +142,7 @@ final class SimNode implements RaftInvariants.Replica
         final String channel = ClientNetwork.channelOf(ClientNetwork.addressOf(id));
         frontend = new SimFrontend(world, id, new Station(channel, null, id, this::wakeForClient), random);
         final NodeListener listener = new NodeListener(world, this);
-        final StateMachine started = world.programs().start(id, random);
+        final StateMachine started = new SlowLoading(world.programs().start(id, random), world.seed() + startCount);
         final StateMachine program = world.hasLongReplies() ? new LongReplies(started, this) : started;
         final SessionLimits sessionLimits = settings.sessionLimits(world.hasLongReplies() ?
             random.between(LongReplies.MAX_LENGTH, 4 * LongReplies.MAX_LENGTH) : Long.MAX_VALUE);
@@ -191,6 +191,7 @@ final class SimNode implements RaftInvariants.Replica
         final boolean wasReceiving = world.latecomers().isAwaited(this) && isReceiving();
         introduce();
         workCount += replica.doWork();
+        workCount += Math.max(0, replica.doBackgroundWork());
         world.subscribers().check(this);
         workCount += frontend.send(cycleNs);
         rules.checkApplied(replica);

@@ -18,7 +18,7 @@ public interface SnapshotLoader
     /**
      * Whether the node should go on with the records now. A loader that waits for another thread returns false, and
      * the node asks again in its next cycle. It asks only between slices of records, and no more once it has waited
-     * for 100 ms in a row. The test kit never asks. So {@link #onRecord} must work at any time.
+     * for 100 ms in a row. The test kit does not wait. So {@link #onRecord} must work at any time.
      */
     default boolean isReady()
     {

@@ -2,10 +2,13 @@ package io.ukehi.bridge;
 
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.codecs.CloseReason;
+import io.aeron.exceptions.AeronException;
 import io.ukehi.internal.statemachine.Decider;
+import io.ukehi.internal.statemachine.DeciderHost;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Services;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -59,7 +62,7 @@ final class LeaderDecisions implements Decider
     private final ExpandableRingBuffer.MessageConsumer messageEncoder = this::encodeMessage;
     private final Predicate<BridgeSession> isEnded;
     /** Null if a program calls the bridge with other services than the engine's. */
-    private EngineServices engine;
+    private DeciderHost member;
     /** Whether the cluster is known to have had no command, so that it is not in an upgrade from release 0.3.0. */
     private boolean isUnused;
     private boolean hasLed;
@@ -77,17 +80,58 @@ final class LeaderDecisions implements Decider
         isEnded = session -> session != state.session(session.id());
     }
 
-    void open(final EngineServices ofEngine)
+    /**
+     * With other services than the engine's, the bridge works without a decider. It must not find a way around them,
+     * because the snapshots and the older members of such a cluster have digests that cover timers and messages.
+     */
+    void open(final Services services)
     {
-        engine = ofEngine;
-        engine.decideBy(this);
+        if (services instanceof final EngineServices engine)
+        {
+            member = engine.decideBy(this);
+            host.scratchDirectoryName = member.scratchDirectoryName;
+            host.timers.ofMember = member.timers;
+        }
+        else if (null != services)
+        {
+            services.report(new ClusterException("the ServiceBridge was started with " + services.getClass().getName() +
+                " in place of the node's services. So the service must set the same timers and send the same " +
+                "messages on all members, sessions outlive a restart, a slow gateway may lose its sessions, " +
+                "snapshots are taken by default and pass through memory, and a failed node runs no termination " +
+                "hook: for a new cluster, let the wrapper pass on the services that its onStart gets",
+                AeronException.Category.WARN));
+        }
+    }
+
+    boolean hasMemberFailed()
+    {
+        return null != member && member.hasFailed;
+    }
+
+    @Override
+    public boolean areMessagesEqual()
+    {
+        return false;
+    }
+
+    @Override
+    public boolean isPaced(final long sessionId)
+    {
+        return state.isGateway(sessionId);
+    }
+
+    /** Nothing shows that the snapshot restores the service, and Aeron Cluster has perhaps never asked for one. */
+    @Override
+    public boolean hasDefaultSnapshots()
+    {
+        return false;
     }
 
     /** As in Aeron Cluster, a leader that was elected at its start ends all sessions. */
     void onNewTerm(final long index)
     {
         isUnused |= index <= FIRST_TERM_INDEX;
-        if (null == engine || engine.hasFollowed())
+        if (null == member || member.hasFollowed)
         {
             outlived.clear();
         }
@@ -100,7 +144,7 @@ final class LeaderDecisions implements Decider
 
     private boolean wouldEndSessions()
     {
-        return !hasLed && isWanted && !isKeepingSessions && !engine.hasFollowed();
+        return !hasLed && isWanted && !isKeepingSessions && !member.hasFollowed;
     }
 
     /** The service gets a command or a timer, or a snapshot that may contain some. */
@@ -129,7 +173,7 @@ final class LeaderDecisions implements Decider
     @Override
     public boolean mayBegin(final boolean areAllNew, final boolean isAnyOld)
     {
-        return isWanted && (areAllNew || isUnused && !isAnyOld);
+        return areAllNew || isUnused && !isAnyOld;
     }
 
     @Override
@@ -156,7 +200,7 @@ final class LeaderDecisions implements Decider
         encodeClosings(outlived, CloseReason.TIMEOUT);
         encodeClosings(state.closing, CloseReason.SERVICE_ACTION);
         // The members note when a timer was set only after the first decision, so that one cannot fire any.
-        engine.timers().visitDue(clusterTimeNs, state.isDecided ? timerLimit : 0, timerEncoder);
+        member.timers.visitDue(clusterTimeNs, state.isDecided ? timerLimit : 0, timerEncoder);
         return outLength;
     }
 
@@ -305,9 +349,9 @@ final class LeaderDecisions implements Decider
             final long id = buffer.getLong(at + ID_OFFSET, LITTLE_ENDIAN);
             if (TIMER == buffer.getInt(at, LITTLE_ENDIAN) &&
                 (ServiceTimers.OWN_TIMER == id || state.timerSetAt(id) <= decidedAt ||
-                engine.timers().deadlineNs(id) == buffer.getLong(at + VALUE_OFFSET, LITTLE_ENDIAN)))
+                member.timers.deadlineNs(id) == buffer.getLong(at + VALUE_OFFSET, LITTLE_ENDIAN)))
             {
-                engine.cancel(id);
+                host.services.cancel(id);
             }
         }
         // The next leader to decide has applied this entry, so older positions no longer matter.

@@ -4,7 +4,6 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.internal.aeron.AeronVersions;
-import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.CommandHeader;
@@ -37,6 +36,9 @@ import org.agrona.DirectBuffer;
  * itself; all sessions end when all members start again; and members take a snapshot only when an operator or a
  * setting asks for one. Members take snapshots at different entries, so {@code onTakeSnapshot} must neither change the
  * state nor send.
+ * <p>
+ * A state machine that wraps the bridge must pass on the node's own {@link Services}. With other services, the bridge
+ * {@link Services#report reports} at each start what it has to do without.
  */
 public final class ServiceBridge implements StateMachine
 {
@@ -47,8 +49,6 @@ public final class ServiceBridge implements StateMachine
     private final BridgeState state;
     private final SessionRouter sessions;
     private final LeaderDecisions decisions;
-    /** Null if a program calls the bridge with other services than the engine's. */
-    private EngineServices engine;
     private boolean hasSnapshots = true;
     private boolean hasSnapshotThread;
     /** Null unless a snapshot is being loaded. */
@@ -190,16 +190,7 @@ public final class ServiceBridge implements StateMachine
     @Override
     public void onStart(final Services services)
     {
-        if (services instanceof final EngineServices ofEngine)
-        {
-            engine = ofEngine;
-            engine.allowUnequalMessages();
-            engine.paceBy(state::isGateway);
-            // Nothing shows that the snapshot restores the service, and Aeron Cluster has perhaps never asked for one.
-            engine.omitDefaultSnapshots();
-            host.scratchDirectoryName = engine.scratchDirectoryName();
-            decisions.open(engine);
-        }
+        decisions.open(services);
         host.open(services);
     }
 
@@ -300,7 +291,7 @@ public final class ServiceBridge implements StateMachine
         }
         finally
         {
-            if (null != engine && engine.hasFailed())
+            if (decisions.hasMemberFailed())
             {
                 host.errors.runTerminationHook();
             }

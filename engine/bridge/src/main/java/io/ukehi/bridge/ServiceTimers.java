@@ -1,7 +1,7 @@
 package io.ukehi.bridge;
 
 import io.aeron.cluster.client.ClusterException;
-import io.ukehi.internal.statemachine.EngineServices;
+import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.statemachine.Services;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +14,8 @@ final class ServiceTimers implements Outgoing.Target
     static final long OWN_TIMER = Services.SPARE_TIMER_ID;
 
     Services services;
+    /** The engine's timers, which accept more than the agreed limit; null if the bridge has no decider. */
+    Timers ofMember;
     private final BridgeState state;
     private final ServiceErrors errors;
     private long timerWarningNs = Long.MIN_VALUE;
@@ -94,11 +96,11 @@ final class ServiceTimers implements Outgoing.Target
         }
         final String cause = "the limit of " + services.timerLimit() + " pending timers is reached: raise " +
             "ukehi.timer.limit or the heap (-Xmx) on all members";
-        if (!state.isDecided || !(services instanceof final EngineServices engine))
+        if (!state.isDecided || null == ofMember)
         {
             throw new ClusterException("timer " + timerId + " is not set, because " + cause);
         }
-        if (!engine.scheduleBeyondLimit(timerId, deadlineNs))
+        if (!ofMember.schedule(timerId, deadlineNs, Services.MAX_TIMERS))
         {
             throw new OutOfMemoryError("the service has " + Services.MAX_TIMERS + " pending timers");
         }

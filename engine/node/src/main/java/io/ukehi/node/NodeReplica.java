@@ -39,7 +39,7 @@ final class NodeReplica
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
             context.stateMachine(), context.parts.replicaLimits(), events)
             .snapshots(storage.snapshots, context.parts.snapshotPolicy())
-            .inNode(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
+            .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         final Raft raft = replica.raft();
         final ClusterReporter reporter = new ClusterReporter(
             memberId, context.bootstrapTimeoutNs(), raft::clusterIdentity,

@@ -6,6 +6,7 @@ import io.ukehi.codecs.client.StreamDataDecoder;
 import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.bounded.BufferPool;
 import io.ukehi.internal.client.PushSubscriptions;
+import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.push.MessagesMissedException;
 import io.ukehi.push.OtherHistoryException;
@@ -34,6 +35,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class PushStreamTest extends PushHarness implements StreamSink
 {
     private static final long SECOND = 1_000_000_000L;
+    private static final Decider PACED = new Decider()
+    {
+        @Override
+        public boolean isPaced(final long sessionId)
+        {
+            return true;
+        }
+    };
 
     private final List<String> heard = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
@@ -152,7 +161,7 @@ class PushStreamTest extends PushHarness implements StreamSink
     @Test
     void shouldEndASubscriptionWithoutALimitWithItsTerm()
     {
-        ((EngineServices)echo.services).paceBy(id -> true);
+        ((EngineServices)echo.services).decideBy(PACED);
         client.toSession(listener);
         exchange();
         assertEquals(1, streams.count());
@@ -167,7 +176,7 @@ class PushStreamTest extends PushHarness implements StreamSink
         disk = new SimDisk();
         sessionTimeoutNs = 2 * SECOND;
         begin();
-        ((EngineServices)echo.services).paceBy(id -> true);
+        ((EngineServices)echo.services).decideBy(PACED);
         client.toSession(listener);
         exchange();
         final long present = session;

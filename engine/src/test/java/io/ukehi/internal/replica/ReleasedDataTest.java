@@ -171,8 +171,7 @@ class ReleasedDataTest
                     log, member.hardState(), member.doubt(),
                     new RecordingSender(owner.memberId()), machine,
                     new ReplicaLimits(Math.max(1024, machine.maxReplyLength())), listener)
-                    .snapshots(snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000))
-                    .inNode(null, false);
+                    .snapshots(snapshots, new SnapshotPolicy(1_000_000, 0, 0, 0, 40, 200, 2000));
                 replica.start();
                 while (replica.isRecovering())
                 {

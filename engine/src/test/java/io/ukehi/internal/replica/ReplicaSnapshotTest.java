@@ -67,7 +67,6 @@ class ReplicaSnapshotTest
     private SegmentedLog wal;
     private SnapshotStore store;
     private Replica replica;
-    private boolean isInNode;
     private long nowNs;
     private int shutOutCount;
     private long commandCount;
@@ -86,10 +85,6 @@ class ReplicaSnapshotTest
         }
         replica = new Replica(config, wal, hardState, DoubtStore.NONE, new RecordingSender(1),
             machine, new ReplicaLimits(1024), new Listener()).snapshots(store, policy);
-        if (isInNode)
-        {
-            replica.inNode(null, false);
-        }
         replica.start();
     }
 
@@ -257,8 +252,8 @@ class ReplicaSnapshotTest
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 0, 0", "true, 60, 60", "true, 1000000, 100", "false, 1000000, 0"})
-    void shouldWaitForALoaderOnlyInANodeAndNotForLong(final boolean isInNode, final int readyMs, final int waitedMs)
+    @CsvSource({"0, 0", "60, 60", "1000000, 100"})
+    void shouldWaitForALoaderButNotForLong(final int readyMs, final int waitedMs)
     {
         machine = new Unsliced();
         start();
@@ -292,13 +287,11 @@ class ReplicaSnapshotTest
                 };
             }
         };
-        this.isInNode = isInNode;
         start();
         lead();
         settle();
 
-        assertEquals(isInNode, 0 != askedNs[0]);
-        assertEquals(waitedMs * MS, isInNode ? loadedNs[0] - askedNs[0] : 0, 2 * MS);
+        assertEquals(waitedMs * MS, loadedNs[0] - askedNs[0], 2 * MS);
         assertEquals(151, replica.stateDigest());
     }
 

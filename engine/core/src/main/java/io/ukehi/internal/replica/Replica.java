@@ -23,6 +23,7 @@ import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.AppliedListener;
 import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.Keys;
 import io.ukehi.internal.statemachine.Pushes;
@@ -60,6 +61,7 @@ public final class Replica
     private final SessionGate gate;
     private final PendingReads reads;
     private final TimerTrigger timers;
+    private final Decisions decisions;
     private final ReplicaListener listener;
     private final PendingProposals.Sink superseded;
     private final PendingProposals.Sink abandoned;
@@ -108,8 +110,9 @@ public final class Replica
         this.raft = new Raft(
             config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
-        this.timers = new TimerTrigger(raft, applier, applyLimit);
-        this.gate = new SessionGate(raft, applier, pending, timers, listener, limits.sessions(), this::isRecovering);
+        this.decisions = new Decisions(raft, applier);
+        this.timers = new TimerTrigger(raft, applier, decisions, applyLimit);
+        this.gate = new SessionGate(raft, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
         this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
     }
 
@@ -139,14 +142,14 @@ public final class Replica
     }
 
     /**
-     * Tells the replica what only a node knows. Before {@link #start()}.
+     * Passes on the settings that matter only with a decider. Before {@link #start()}.
      *
      * @param scratchDirectoryName where the state machine may keep large temporary files.
      * @param isPolicyDefault      whether nobody has set the number of entries between two snapshots.
      */
-    public Replica inNode(final String scratchDirectoryName, final boolean isPolicyDefault)
+    public Replica forDecider(final String scratchDirectoryName, final boolean isPolicyDefault)
     {
-        applier.services().inNode(scratchDirectoryName);
+        applier.deciderHost().scratchDirectoryName = scratchDirectoryName;
         snapshots.isPolicyDefault = isPolicyDefault;
         return this;
     }
@@ -154,7 +157,7 @@ public final class Replica
     /** Makes the state machine take this start for that of one member in a running cluster. */
     public Replica rejoining()
     {
-        applier.services().onFollowing();
+        applier.deciderHost().hasFollowed = true;
         return this;
     }
 
@@ -209,7 +212,8 @@ public final class Replica
         {
             return Role.LEADER == raft.role() ? Refusal.BACK_PRESSURED.code : Refusal.NOT_LEADER.code;
         }
-        final long index = timers.proposeCommand(EntryType.COMMAND, payload, offset, length);
+        final long index = decisions.precedeCommands() ?
+            decisions.refuseCommand() : raft.propose(EntryType.COMMAND, payload, offset, length);
         if (index > 0)
         {
             pending.add(
@@ -351,11 +355,11 @@ public final class Replica
 
     private int doRaft()
     {
-        if (Role.FOLLOWER == raft.role() && !applier.services().hasFollowed() &&
+        if (Role.FOLLOWER == raft.role() && !applier.deciderHost().hasFollowed &&
             RaftListener.NO_LEADER != raft.leaderId() && log.termAt(raft.commitIndex()) == raft.term())
         {
             // A leader that is lost before it has committed anything leaves its duties after a start to the next one.
-            applier.services().onFollowing();
+            applier.deciderHost().hasFollowed = true;
         }
         int workCount = raft.doTimers();
         workCount += raft.doReplication();
@@ -468,7 +472,7 @@ public final class Replica
     /** Tells the state machine that the {@link #stop()} which follows is not one that the program has asked for. */
     public void onFailure()
     {
-        applier.services().onFailure();
+        applier.deciderHost().hasFailed = true;
     }
 
     /** Whether the log is being replayed. */
@@ -554,6 +558,18 @@ public final class Replica
     public long appliedClusterTimeNs()
     {
         return applier.appliedClusterTimeNs();
+    }
+
+    /** As {@link CommandApplier#decider()}. */
+    public Decider decider()
+    {
+        return applier.decider();
+    }
+
+    /** Digest of the pending timers at {@link #appliedIndex()}. */
+    public long timerDigest()
+    {
+        return applier.timers().digest();
     }
 
     /** Number of pending timers at {@link #appliedIndex()}. */

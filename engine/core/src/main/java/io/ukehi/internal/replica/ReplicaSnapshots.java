@@ -218,7 +218,7 @@ final class ReplicaSnapshots
 
     private boolean isDue(final Raft raft, final long nowNs)
     {
-        schedule.isCountingEntries = !isPolicyDefault || !applier.services().isWithoutDefaultSnapshots();
+        schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         hasPeers = raft.configuration().members().length > 1;
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),

@@ -58,7 +58,7 @@ public final class SessionGate
     private final CommandApplier applier;
     private final Sessions sessions;
     private final PendingProposals pending;
-    private final TimerTrigger timers;
+    private final Decisions decisions;
     private final SessionListener listener;
     private final SessionLimits limits;
     private final BooleanSupplier isRecovering;
@@ -80,7 +80,7 @@ public final class SessionGate
         final Raft raft,
         final CommandApplier applier,
         final PendingProposals pending,
-        final TimerTrigger timers,
+        final Decisions decisions,
         final SessionListener listener,
         final SessionLimits limits,
         final BooleanSupplier isRecovering)
@@ -89,7 +89,7 @@ public final class SessionGate
         this.applier = applier;
         this.sessions = applier.sessions();
         this.pending = pending;
-        this.timers = timers;
+        this.decisions = decisions;
         this.listener = listener;
         this.limits = limits;
         this.isRecovering = isRecovering;
@@ -310,7 +310,8 @@ public final class SessionGate
         {
             return verdict;
         }
-        final long index = timers.proposeCommand(type, payload, offset, length);
+        final long index = decisions.precedeCommands() ?
+            decisions.refuseCommand() : raft.propose(type, payload, offset, length);
         if (index > 0)
         {
             session.proposals(raft.term()).onProposed(sequence, length - BLOCK_LENGTH);

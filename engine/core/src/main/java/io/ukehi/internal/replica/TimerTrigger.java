@@ -3,13 +3,10 @@ package io.ukehi.internal.replica;
 import io.ukehi.codecs.entry.TimerEntryEncoder;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.raft.Role;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -25,28 +22,26 @@ final class TimerTrigger
     /** Greatest number of timers for one entry. All of them fire in one cycle, which delays everything else. */
     private static final int LIMIT = 512;
 
-    /** A decision may have this length even if ukehi.max.command.length is lower, because the log always allows it. */
-    private static final int MIN_DECISION_LENGTH = 256;
-
     /** Pause after the log has refused the entry. */
     private static final long RETRY_NS = 5_000_000;
 
     private final Raft raft;
     private final CommandApplier applier;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[TimerEntryEncoder.BLOCK_LENGTH]);
-    private final ExpandableArrayBuffer decision = new ExpandableArrayBuffer();
+    private final Decisions decisions;
     private final int timerLimit;
     private long entryTerm;
     private long entryIndex;
-    /** Why the log has refused the last entry; 0 if it has not. */
-    private long refusal;
+    /** Whether the log has refused the last entry. */
+    private boolean isRefused;
     private long retryNs;
 
     /** @param applyLimit entries that are applied in one cycle. */
-    TimerTrigger(final Raft raft, final CommandApplier applier, final int applyLimit)
+    TimerTrigger(final Raft raft, final CommandApplier applier, final Decisions decisions, final int applyLimit)
     {
         this.raft = raft;
         this.applier = applier;
+        this.decisions = decisions;
         timerLimit = Math.min(LIMIT, applyLimit);
         new TimerEntryEncoder().wrap(entry, 0).timerLimit(timerLimit);
     }
@@ -58,12 +53,10 @@ final class TimerTrigger
         {
             return 0;
         }
-        final long index = isDeciding() ?
-            raft.propose(EntryType.DECISION, decision, 0, applier.services().decider().encode(
-            decision, Math.max(MIN_DECISION_LENGTH, raft.maxCommandLength()), timerLimit, raft.clusterTimeNs())) :
-            raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
-        refusal = Math.min(0, index);
-        if (index < 0)
+        final long index = decisions.areMadeHere() ?
+            decisions.propose(timerLimit) : raft.propose(EntryType.TIMER, entry, 0, entry.capacity());
+        isRefused = index < 0;
+        if (isRefused)
         {
             retryNs = nowNs + RETRY_NS;
             return 0;
@@ -73,41 +66,10 @@ final class TimerTrigger
         return 1;
     }
 
-    private boolean isDeciding()
-    {
-        final Decider decider = applier.services().decider();
-        return null != decider && Role.LEADER == raft.role() && (decider.isInForce() || decider.mayBegin(
-            !applier.services().isInNode() || applier.keys().terms().areSet(), raft.hasMemberWithoutKeys()));
-    }
-
-    /**
-     * Appends a command, as {@link Raft#propose} does. A command must not overtake the cluster's first decision,
-     * because before that entry each member acts on its own state machine's calls. Nor may it overtake one that
-     * the {@link Decider} wants first.
-     */
-    long proposeCommand(final int type, final DirectBuffer payload, final int offset, final int length)
-    {
-        final Decider decider = applier.services().decider();
-        if (null != decider && Role.LEADER == raft.role() && mustDecideFirst(decider))
-        {
-            raft.wantEntry();
-            return Refusal.STORAGE_FULL.is(refusal) ? refusal : Refusal.BACK_PRESSURED.code;
-        }
-        return raft.propose(type, payload, offset, length);
-    }
-
-    private boolean mustDecideFirst(final Decider decider)
-    {
-        final boolean isTermApplied = applier.appliedTerm() == raft.term();
-        return decider.isInForce() ?
-            decider.precedesCommands(isTermApplied) : decider.isWanted() && (!isTermApplied || isDeciding());
-    }
-
     /** Time until this node should append the next entry, in nanoseconds; {@link Timers#NEVER} if it is unknown. */
     long untilNs(final long nowNs)
     {
-        final long earliestNs =
-            isDeciding() && applier.services().decider().isDue() ? Long.MIN_VALUE : applier.timers().earliestNs();
+        final long earliestNs = decisions.isDue() ? Long.MIN_VALUE : applier.timers().earliestNs();
         if (Timers.NEVER == earliestNs || Role.LEADER != raft.role() || applier.appliedTerm() != raft.term() ||
             entryTerm == raft.term() && applier.appliedIndex() < entryIndex)
         {
@@ -115,6 +77,6 @@ final class TimerTrigger
         }
         final long clusterTimeNs = raft.clusterTimeNs();
         final long dueNs = earliestNs <= clusterTimeNs ? 0 : earliestNs - clusterTimeNs;
-        return 0 != refusal ? Math.max(dueNs, retryNs - nowNs) : dueNs;
+        return isRefused ? Math.max(dueNs, retryNs - nowNs) : dueNs;
     }
 }

@@ -179,10 +179,16 @@ public final class CommandApplier
         state.unapplied.reset(index + 1);
     }
 
-    /** What the state machine may ask of the engine. */
-    public EngineServices services()
+    /** As {@link EngineServices#decider()}. */
+    public Decider decider()
     {
-        return state.services;
+        return state.services.decider;
+    }
+
+    /** What the decider knows of this member. */
+    public DeciderHost deciderHost()
+    {
+        return state.services.host;
     }
 
     /** What the members have agreed on. */
@@ -331,7 +337,7 @@ public final class CommandApplier
     /** Digest of what the engine keeps beside the state machine: sessions, messages, timers and keys. */
     public long engineDigest()
     {
-        final long ofTimers = state.services.areTimersLocal() ? 0 : timers.digest();
+        final long ofTimers = decider().isInForce() ? 0 : timers.digest();
         return sessions.digest() + pushes.digest() + ofTimers + keys.digest();
     }
 
@@ -558,7 +564,7 @@ public final class CommandApplier
 
     private void applyDecision()
     {
-        if (null == state.services.decider)
+        if (Decider.NONE == decider())
         {
             throw new UnknownEntryTypeException(cursor.index(), cursor.term(), EntryType.DECISION);
         }

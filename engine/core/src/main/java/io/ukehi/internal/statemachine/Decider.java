@@ -5,35 +5,75 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A state machine whose members may set different timers, as a service of Aeron Cluster may. The leader alone decides
- * what happens next, and writes that into an entry of the type DECISION in place of one of the type TIMER. Only the
- * state machine reads the payload. The duty-cycle thread calls all methods.
+ * All that the engine does differently for the bridge, whose services may set different timers and send different
+ * messages on each member. The leader alone decides what happens next, and writes that into an entry of the type
+ * DECISION in place of one of the type TIMER. Only the decider reads the payload.
+ * <p>
+ * Every other state machine has {@link #NONE}. The duty-cycle thread calls all methods.
  */
 public interface Decider
 {
+    /** Decides nothing, and changes nothing. */
+    Decider NONE = new Decider()
+    {
+    };
+
+    /** Whether all members send the same messages, so that the digest covers them: see {@link Pushes}. Asked once. */
+    default boolean areMessagesEqual()
+    {
+        return true;
+    }
+
+    /** Whether the reader of a session's messages may hold entries back: see {@link PushPacing}. */
+    default boolean isPaced(final long sessionId)
+    {
+        return false;
+    }
+
+    /** Whether the member takes snapshots that neither an operator nor a setting has asked for. */
+    default boolean hasDefaultSnapshots()
+    {
+        return true;
+    }
+
     /** Whether a decision has been applied. From then on the timers are no part of the replicated state. */
-    boolean isInForce();
+    default boolean isInForce()
+    {
+        return false;
+    }
 
     /** Whether this member is set up to let the leader decide. */
-    boolean isWanted();
+    default boolean isWanted()
+    {
+        return false;
+    }
 
     /**
-     * Whether this leader writes the first decision. A member of release 0.3.0 stops at one.
+     * Whether this leader, which wants to decide, writes the first decision. A member of release 0.3.0 stops at one.
      *
      * @param areAllNew whether the members have agreed that none of them is that old.
      * @param isAnyOld  whether this leader has heard from a member that is.
      */
-    boolean mayBegin(boolean areAllNew, boolean isAnyOld);
+    default boolean mayBegin(final boolean areAllNew, final boolean isAnyOld)
+    {
+        return false;
+    }
 
     /** Whether a decision is due even if no timer is. */
-    boolean isDue();
+    default boolean isDue()
+    {
+        return false;
+    }
 
     /**
      * Whether this leader must decide before it takes a command.
      *
      * @param isTermApplied whether it has applied the first entry of its term.
      */
-    boolean precedesCommands(boolean isTermApplied);
+    default boolean precedesCommands(final boolean isTermApplied)
+    {
+        return false;
+    }
 
     /**
      * Writes the next decision from offset 0 on, and returns its length. It changes nothing, because the entry may
@@ -41,8 +81,15 @@ public interface Decider
      *
      * @param timerLimit the greatest number of timers that the decision may fire.
      */
-    int encode(MutableDirectBuffer buffer, int maxLength, int timerLimit, long clusterTimeNs);
+    default int encode(
+        final MutableDirectBuffer buffer, final int maxLength, final int timerLimit, final long clusterTimeNs)
+    {
+        throw new UnsupportedOperationException("this state machine makes no decisions");
+    }
 
     /** Applies a committed decision, and returns the number of events that it had. It may use the engine's services. */
-    int apply(CommandHeader header, DirectBuffer buffer, int offset, int length);
+    default int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    {
+        throw new UnsupportedOperationException("this state machine applies no decisions");
+    }
 }

@@ -4,7 +4,6 @@ import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.statemachine.Services;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 
 /** The services of the engine, which the state machine may use only while an entry changes its state. */
@@ -19,14 +18,8 @@ public final class EngineServices implements Services
     private final AppliedListener listener;
     /** Sessions that the state machine has closed in the present entry, and of whose end it was not told yet. */
     final ArrayDeque<SessionState> closing = new ArrayDeque<>();
-    /** Null unless the state machine has one. */
-    Decider decider;
-    private String scratchDirectoryName;
-    /** Only a node can have members of an older release beside it. The simulator and the test kit cannot. */
-    private boolean isInNode;
-    private boolean hasFollowed;
-    private boolean hasFailed;
-    private boolean isWithoutDefaultSnapshots;
+    final DeciderHost host;
+    Decider decider = Decider.NONE;
 
     EngineServices(
         final EntryCursor entry,
@@ -37,6 +30,7 @@ public final class EngineServices implements Services
     {
         this.listener = listener;
         this.timers = timers;
+        this.host = new DeciderHost(timers);
         this.entry = entry;
         this.sessions = sessions;
         this.pushes = pushes;
@@ -94,13 +88,6 @@ public final class EngineServices implements Services
         return timers.schedule(timerId, deadlineNs);
     }
 
-    /** As {@link #schedule}, up to {@link Services#MAX_TIMERS}. For members whose timers may differ. */
-    public boolean scheduleBeyondLimit(final long timerId, final long deadlineNs)
-    {
-        checkOpen();
-        return timers.schedule(timerId, deadlineNs, MAX_TIMERS);
-    }
-
     @Override
     public int timerLimit()
     {
@@ -134,89 +121,18 @@ public final class EngineServices implements Services
         listener.onReported(Objects.requireNonNull(problem, "problem"));
     }
 
-    /** Lets members send different messages: see {@link Pushes}. To be called at the start, on every member. */
-    public void allowUnequalMessages()
-    {
-        pushes.mayBeUnequal = true;
-    }
-
-    /** Lets the readers of some sessions hold entries back: see {@link PushPacing}. To be called at the start. */
-    public void paceBy(final LongPredicate isPaced)
-    {
-        pushes.pacing.isPaced = isPaced;
-    }
-
-    /** Lets the leader decide on timers. To be called at the start, on every member. */
-    public void decideBy(final Decider ofStateMachine)
+    /** Sets the state machine's decider. To be called at the start, on every member. */
+    public DeciderHost decideBy(final Decider ofStateMachine)
     {
         decider = ofStateMachine;
+        pushes.mayBeUnequal = !decider.areMessagesEqual();
+        pushes.pacing.isPaced = decider::isPaced;
+        return host;
     }
 
-    /** Null unless the state machine has one. */
+    /** {@link Decider#NONE} unless the state machine has set one. */
     public Decider decider()
     {
         return decider;
-    }
-
-    /** This member's timers, for a {@link Decider} to read. */
-    public Timers timers()
-    {
-        return timers;
-    }
-
-    /** Makes the node take only the snapshots that an operator or a setting asks for. To be called at the start. */
-    public void omitDefaultSnapshots()
-    {
-        isWithoutDefaultSnapshots = true;
-    }
-
-    public boolean isWithoutDefaultSnapshots()
-    {
-        return isWithoutDefaultSnapshots;
-    }
-
-    /** A directory for large temporary files; null if this replica has none. */
-    public String scratchDirectoryName()
-    {
-        return scratchDirectoryName;
-    }
-
-    public void inNode(final String ofScratchDirectory)
-    {
-        scratchDirectoryName = ofScratchDirectory;
-        isInNode = true;
-    }
-
-    public boolean isInNode()
-    {
-        return isInNode;
-    }
-
-    /** Whether the members may differ in their timers. The simulator compares them also before the first decision. */
-    boolean areTimersLocal()
-    {
-        return null != decider && (decider.isInForce() || !isInNode && decider.isWanted());
-    }
-
-    /** Whether another member has led since this one started, so that not all members have just started. */
-    public boolean hasFollowed()
-    {
-        return hasFollowed;
-    }
-
-    public void onFollowing()
-    {
-        hasFollowed = true;
-    }
-
-    /** Whether the node stops by itself. */
-    public boolean hasFailed()
-    {
-        return hasFailed;
-    }
-
-    public void onFailure()
-    {
-        hasFailed = true;
     }
 }

@@ -106,7 +106,7 @@ public final class Timers
         return schedule(timerId, deadlineNs, Services.SPARE_TIMER_ID == timerId ? Services.MAX_TIMERS : limit);
     }
 
-    boolean schedule(final long timerId, final long deadlineNs, final int maxCount)
+    public boolean schedule(final long timerId, final long deadlineNs, final int maxCount)
     {
         if (!cancel(timerId) && byId.size() >= maxCount)
         {
@@ -159,7 +159,7 @@ public final class Timers
     }
 
     /** The sum of a hash over all timers: equal for equal timers, 0 if there are none. */
-    long digest()
+    public long digest()
     {
         return digest;
     }
