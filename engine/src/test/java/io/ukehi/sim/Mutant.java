@@ -9,8 +9,10 @@ import java.util.List;
  * @param row   of the rule in {@code rules.md}.
  * @param file  below {@code io/ukehi}, without {@code .java}.
  * @param edits each of which fits at exactly one place.
+ * @param test  the class below {@code io.ukehi} whose static method {@code simulate(seed)} must notice the fault; null
+ *              if the {@link Swarm} must.
  */
-record Mutant(String rule, int row, String file, List<Edit> edits)
+record Mutant(String rule, int row, String file, List<Edit> edits, String test)
 {
     /** Some text and what stands in its place. */
     record Edit(String from, String to)
@@ -20,6 +22,17 @@ record Mutant(String rule, int row, String file, List<Edit> edits)
     Mutant(final String rule, final int row, final String file, final String from, final String to)
     {
         this(rule, row, file, List.of(new Edit(from, to)));
+    }
+
+    Mutant(final String rule, final int row, final String file, final List<Edit> edits)
+    {
+        this(rule, row, file, edits, null);
+    }
+
+    /** This fault, in code that the swarm's key-value store does not use. */
+    Mutant huntedBy(final String testClass)
+    {
+        return new Mutant(rule, row, file, edits, testClass);
     }
 
     /** The source with the rule broken. */

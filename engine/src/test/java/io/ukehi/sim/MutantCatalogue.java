@@ -37,6 +37,9 @@ final class MutantCatalogue
         MUTANTS.addAll(ClientMutants.all());
         MUTANTS.addAll(BudgetMutants.all());
         MUTANTS.addAll(DamageMutants.all());
+        MUTANTS.addAll(ModuleMutants.decisions());
+        MUTANTS.addAll(ModuleMutants.pacing());
+        MUTANTS.addAll(ModuleMutants.undo());
         MUTANTS.addAll(OnceMutants.keys());
         MUTANTS.addAll(OnceMutants.names());
     }

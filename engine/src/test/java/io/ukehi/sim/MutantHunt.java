@@ -1,6 +1,8 @@
 package io.ukehi.sim;
 
 import com.sun.management.OperatingSystemMXBean;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -8,6 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /** Runs many seeds on a mutant, from one first seed or from several that are far apart. */
@@ -68,7 +71,7 @@ final class MutantHunt
         String violation = null;
         for (int i = 0; i < bases.length; i++)
         {
-            final Object swarm = hunt(swarmClass, bases[i], seeds, events);
+            final Object swarm = hunt(swarmClass, mutant.test(), bases[i], seeds, events);
             final String found = (String)swarmClass.getMethod("violation").invoke(swarm);
             needed[i] = null == found ? 0 : (long)swarmClass.getMethod("seedsNeeded").invoke(swarm);
             violation = null == found ? violation : found;
@@ -76,11 +79,18 @@ final class MutantHunt
         return new Result(mutant, needed, violation);
     }
 
-    private static Object hunt(final Class<?> swarmClass, final long base, final long seeds, final long events)
+    private static Object hunt(
+        final Class<?> swarmClass, final String test, final long base, final long seeds, final long events)
         throws Exception
     {
         final Constructor<?> constructor = swarmClass.getConstructor(long.class, long.class, long.class);
         final Object swarm = constructor.newInstance(base, seeds, events);
+        if (null != test)
+        {
+            final Method simulate =
+                swarmClass.getClassLoader().loadClass("io.ukehi." + test).getDeclaredMethod("simulate", long.class);
+            swarmClass.getMethod("simulation", LongConsumer.class).invoke(swarm, asSimulation(simulate));
+        }
         // A broken rule may well end in a loop without an end: that is no answer, and must not hold up a build.
         final Method run = swarmClass.getMethod("run", int.class);
         final FutureTask<Object> hunt = new FutureTask<>(
@@ -102,6 +112,12 @@ final class MutantHunt
             }
         }
         throw new TimeoutException("no answer from base " + base);
+    }
+
+    private static LongConsumer asSimulation(final Method simulate) throws IllegalAccessException
+    {
+        simulate.setAccessible(true);
+        return MethodHandleProxies.asInterfaceInstance(LongConsumer.class, MethodHandles.lookup().unreflect(simulate));
     }
 
     /** By hand: first seed, number of first seeds, seeds, events, and parts of the rules wanted, all if none. */

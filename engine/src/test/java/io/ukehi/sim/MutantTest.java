@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who tests the simulator: rules of the production code broken on purpose, each of which the swarm has to notice. Every
- * run hunts a few, by its seed. {@code -Dukehi.sim.mutants=all} hunts all of them, a part of a rule's name those that
- * have it, {@code #12} those of a row, and {@code -Dukehi.sim.bases=5} hunts from so many first seeds. What it prints
- * is a table: rule, row of {@code rules.md}, seeds needed (median and most), and what gave it away.
+ * Tests the simulator, which must notice each rule that is broken on purpose in the production code. A run hunts two of
+ * these faults, which {@code ukehi.sim.further.seed} chooses. {@code -Dukehi.sim.mutants=all} hunts all of them, a part
+ * of a rule's name those that have it, and {@code #12} those of a row. {@code -Dukehi.sim.bases=5} hunts from so many
+ * first seeds. The test prints a table: rule, row of {@code rules.md}, seeds needed (median and most), and violation.
  */
 class MutantTest
 {
@@ -33,7 +33,7 @@ class MutantTest
         final List<Mutant> mutants = new ArrayList<>(MutantCatalogue.all());
         if (WHICH.matches("\\d+"))
         {
-            Collections.shuffle(mutants, new Random(BASE));
+            Collections.shuffle(mutants, new Random(Long.getLong(SwarmTest.FURTHER_SEED, BASE)));
             mutants.subList(Integer.parseInt(WHICH), mutants.size()).clear();
         }
         else if (!"all".equals(WHICH))

@@ -1,5 +1,6 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.SessionEnd;
@@ -40,6 +41,8 @@ class SimulatedTablesTest
         private final BufferTable sessions = table(2);
         private final TableCursor cursor = new TableCursor();
         private final UnsafeBuffer bytes = new UnsafeBuffer(new byte[256]);
+        /** The {@link #content()} before the present callback. */
+        private long contentBefore;
 
         RandomMachine()
         {
@@ -50,6 +53,7 @@ class SimulatedTablesTest
         private long act(final long seed, final long timeNs)
         {
             final SplittableRandom random = new SplittableRandom(seed);
+            contentBefore = content();
             long results = 0;
             for (int i = random.nextInt(8); i > 0; i--)
             {
@@ -65,6 +69,8 @@ class SimulatedTablesTest
                     case 4 -> services().publish(random.nextInt(3), bytes, 0, 8);
                     case 5 -> note("push", services().push(session, bytes, 0, 8) > 0);
                     case 6 -> note("close", 0 == random.nextInt(30) && services().close(session));
+                    // Values of one length are overwritten in place.
+                    case 7 -> note("put", rows.put(bytes, 0, 1, randomWord(random), Long.BYTES, Long.BYTES));
                     default -> note("put", rows.put(bytes, 0, 1, bytes, 0, random.nextInt(256)));
                 };
             }
@@ -73,6 +79,29 @@ class SimulatedTablesTest
                 throw NO;
             }
             return results;
+        }
+
+        private DirectBuffer randomWord(final SplittableRandom random)
+        {
+            bytes.putLong(Long.BYTES, random.nextLong());
+            return bytes;
+        }
+
+        /** A hash of the rows as a cursor finds them, because an undo resets the digest without looking at them. */
+        private long content()
+        {
+            long hash = 0;
+            for (boolean hasRow = rows.first(cursor); hasRow; hasRow = cursor.next())
+            {
+                hash = XxHash64.hash(cursor.value(), 0, cursor.value().capacity(), hash + cursor.key().getByte(0));
+            }
+            return hash;
+        }
+
+        /** All members would make the same mistake in an undo, so comparing them does not show it. */
+        private void checkUndone()
+        {
+            Violation.check(contentBefore == content(), "a refusal leaves the rows as they were", 0, stateSize());
         }
 
         private long note(final String call, final boolean result)
@@ -95,6 +124,7 @@ class SimulatedTablesTest
             final RefusedException refusal, final CommandHeader header, final DirectBuffer buffer, final int offset,
             final int length, final Reply reply)
         {
+            checkUndone();
             seen.add(refusal.reason().name());
             reply.put(new byte[]{(byte)refusal.reason().ordinal()});
         }
@@ -126,17 +156,15 @@ class SimulatedTablesTest
         protected void onEventRefused(
             final RefusedException refusal, final Event event, final long id, final long clusterTimeNs)
         {
+            checkUndone();
             seen.add(event.name());
             act(clusterTimeNs + id, clusterTimeNs);
         }
     }
 
-    @Tag("long")
-    @Test
-    void shouldBreakNoRuleWhenCommandsAndEventsAreRefused()
+    private SimApplication application()
     {
-        System.out.println("ukehi.sim.seed=" + SEED);
-        Simulate.check(new SimApplication()
+        return new SimApplication()
         {
             @Override
             public StateMachine newStateMachine()
@@ -150,7 +178,21 @@ class SimulatedTablesTest
                 buffer.putLong(offset, random.nextLong());
                 return Long.BYTES;
             }
-        }, SEED, 20, 10_000);
+        };
+    }
+
+    /** Runs one seed for {@link MutantHunt}. */
+    static void simulate(final long seed)
+    {
+        new World(seed, null, new SimulatedTablesTest().application()).run(10_000);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldBreakNoRuleWhenCommandsAndEventsAreRefused()
+    {
+        System.out.println("ukehi.sim.seed=" + SEED);
+        Simulate.check(application(), SEED, 20, 10_000);
         final List<String> expected = List.of(
             "STATE_LIMIT", "BY_STATE_MACHINE", "TIMER", "SESSION_OPENED", "SESSION_CLOSED", "schedule true",
             "cancel true", "cancel false", "push true", "push false", "close true");

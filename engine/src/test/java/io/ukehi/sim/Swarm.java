@@ -4,6 +4,7 @@ import io.ukehi.internal.assertion.CoverageMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * Runs many seeds on several threads, each seed on one thread. Stops at the first violation. The seeds are independent,
@@ -18,6 +19,7 @@ public final class Swarm
     private final long events;
     private final AtomicLong next = new AtomicLong();
     private final long[] hits = new long[FaultKind.values().length];
+    private LongConsumer simulation = this::runWorlds;
     private long lived;
     private long livedEvents;
     private long committed;
@@ -35,6 +37,12 @@ public final class Swarm
         this.base = base;
         this.seeds = seeds;
         this.events = events;
+    }
+
+    /** Runs another simulation for each seed. It throws a {@link Violation} if a rule is broken. */
+    public void simulation(final LongConsumer ofSeed)
+    {
+        simulation = ofSeed;
     }
 
     /** Runs, and returns whether no rule was violated. */
@@ -67,13 +75,9 @@ public final class Swarm
     {
         for (long number = next.getAndIncrement(); number < seeds; number = next.getAndIncrement())
         {
-            final World world = new World(base + number, null);
             try
             {
-                world.run(events);
-                collect(world);
-                new MixUps(base + number).run();
-                new Restores(base + number).run();
+                simulation.accept(base + number);
             }
             catch (final Violation found)
             {
@@ -81,6 +85,15 @@ public final class Swarm
                 onViolation(base + number, found.getMessage());
             }
         }
+    }
+
+    private void runWorlds(final long seed)
+    {
+        final World world = new World(seed, null);
+        world.run(events);
+        collect(world);
+        new MixUps(seed).run();
+        new Restores(seed).run();
     }
 
     private synchronized void collect(final World world)

@@ -4,27 +4,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.assertion.CoverageMark;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * One test runs fixed seeds. The other chooses new seeds at random and prints the first.
- * {@code ukehi.sim.seed} sets the first seed, {@code ukehi.sim.seeds} how many, {@code ukehi.sim.events} the events of
- * each.
+ * One test runs fixed seeds from {@code ukehi.sim.seed} on. The other runs {@code ukehi.sim.seeds} further seeds from
+ * {@code ukehi.sim.further.seed} on, which CI derives from the commit. {@code ukehi.sim.events} sets the events of each
+ * seed. The fixed seeds run first, because the marks of rare branches count for the whole process.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SwarmTest
 {
-    private static final long BASE = Long.getLong("ukehi.sim.seed", new SecureRandom().nextLong() >>> 16);
-    private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 2_000);
+    static final String FURTHER_SEED = "ukehi.sim.further.seed";
+
+    private static final long BASE = Long.getLong("ukehi.sim.seed", 1);
+    private static final long SEEDS = Long.getLong("ukehi.sim.seeds", 1_000);
     private static final long EVENTS = Long.getLong("ukehi.sim.events", 20_000);
-    private static final long FEW = Math.min(SEEDS, 250);
-    /** Some branches are reached in one of a thousand worlds, so a run may need more of them. */
-    private static final int MAX_RUNS = 5;
+    private static final long BATCH = 250;
+    /** Some branches are reached in one of a thousand worlds. */
+    private static final long MAX_FIXED_SEEDS = 10_000;
 
     /**
      * Branches that no world reaches, or so few that a run may miss them, each with tests of its own: a disk goes bad
@@ -52,31 +57,29 @@ class SwarmTest
     }
 
     @Tag("long")
+    @Order(1)
     @Test
-    void shouldViolateNoRuleInAFewWorlds()
+    void shouldReachEveryFaultAndRareBranchWithFixedSeeds()
     {
-        run(Long.getLong("ukehi.sim.seed", 1), FEW);
+        assertTrue(CoverageMark.isOn(), "set -D" + CoverageMark.PROPERTY + "=true");
+        final Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
+        for (long done = 0; done < MAX_FIXED_SEEDS && !(missing.isEmpty() && missingMarks().isEmpty()); done += BATCH)
+        {
+            missing.retainAll(run(BASE + done, BATCH).missing());
+        }
+        assertEquals(Set.of(), missing, "faults that no seed has met");
+        assertEquals(List.of(), missingMarks(), "rare branches that no seed has reached");
     }
 
     @Tag("long")
+    @Order(2)
     @Test
-    void shouldViolateNoRuleWhateverHappens()
+    void shouldViolateNoRuleWithFurtherSeeds()
     {
         final long beginNs = System.nanoTime();
-        final Swarm swarm = run(BASE, SEEDS);
+        final Swarm swarm = run(Long.getLong(FURTHER_SEED, BASE + MAX_FIXED_SEEDS), SEEDS);
         System.out.printf("%,.0f events a second%n%s", swarm.events() * 1e9 / (System.nanoTime() - beginNs), swarm);
         assertTrue(swarm.undecided() <= SEEDS / 50, "histories too tangled to be judged: " + swarm.undecided());
-        if (SEEDS >= 200)
-        {
-            assertTrue(CoverageMark.isOn(), "set -D" + CoverageMark.PROPERTY + "=true");
-            final List<FaultKind> missing = swarm.missing();
-            for (int i = 1; i < MAX_RUNS && !(missing.isEmpty() && missingMarks().isEmpty()); i++)
-            {
-                missing.retainAll(run(BASE + i * SEEDS, SEEDS).missing());
-            }
-            assertEquals(List.of(), missing, "faults that no seed has met");
-            assertEquals(List.of(), missingMarks(), "rare branches that no seed has reached");
-        }
     }
 
     private static List<CoverageMark> missingMarks()

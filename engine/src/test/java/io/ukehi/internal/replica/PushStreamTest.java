@@ -2,16 +2,11 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.client.StreamCode;
-import io.ukehi.codecs.client.StreamDataDecoder;
-import io.ukehi.codecs.client.StreamDataEncoder;
 import io.ukehi.internal.bounded.BufferPool;
-import io.ukehi.internal.client.PushSubscriptions;
-import io.ukehi.internal.statemachine.Decider;
 import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.push.MessagesMissedException;
 import io.ukehi.push.OtherHistoryException;
 import io.ukehi.push.Position;
-import io.ukehi.push.PushListener;
 import io.ukehi.push.PushSubscription;
 import io.ukehi.sim.SimDisk;
 import java.util.ArrayList;
@@ -31,114 +26,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A client that receives what a replica's state machine sends, over a link that a test may spoil. */
-class PushStreamTest extends PushHarness implements StreamSink
+/** A client that receives what a replica's state machine sends. */
+class PushStreamTest extends PushStreamHarness
 {
-    private static final long SECOND = 1_000_000_000L;
-    private static final Decider PACED = new Decider()
-    {
-        @Override
-        public boolean isPaced(final long sessionId)
-        {
-            return true;
-        }
-    };
-
-    private final List<String> heard = new ArrayList<>();
-    private final List<Throwable> failures = new ArrayList<>();
-    private final List<Runnable> messages = new ArrayList<>();
-    private final PushSubscriptions client = new PushSubscriptions(this::subscribe, 0, failures::add);
-    private Streams streams;
-    private long clientId = ALICE;
-    private long connects = 1;
-    private long clientNowNs;
-    private boolean isOlderMember;
-
-    private final PushListener listener = new PushListener()
-    {
-        @Override
-        public void onMessage(
-            final long number, final long index, final DirectBuffer buffer, final int offset, final int length)
-        {
-            heard.add(number + buffer.getStringWithoutLengthAscii(offset, length));
-        }
-
-        @Override
-        public void onMissed(final long fromNumber, final long toNumber)
-        {
-            heard.add("missed " + fromNumber + ".." + toNumber);
-        }
-    };
-
-    private boolean subscribe(
-        final long subscriptionId, final SourceKind source, final long position, final long credit,
-        final DirectBuffer bytes)
-    {
-        final boolean isUnknown = isOlderMember && bytes.capacity() > 0 && bytes.getInt(0) > 3;
-        streams.onSubscribe(
-            clientId, subscriptionId, isUnknown ? null : source, position, credit, bytes, 0, bytes.capacity());
-        return true;
-    }
-
-    @Override
-    public int send(
-        final long toClientId,
-        final long subscriptionId,
-        final long sentBefore,
-        final long position,
-        final int remaining,
-        final StreamCode code,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length)
-    {
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[StreamDataEncoder.BLOCK_LENGTH + length]);
-        new StreamDataEncoder().wrap(copy, 0).subscriptionId(subscriptionId).sentBefore(sentBefore)
-            .position(position).remaining(remaining).code(code);
-        copy.putBytes(StreamDataEncoder.BLOCK_LENGTH, buffer, offset, length);
-        final StreamDataDecoder data = new StreamDataDecoder().wrap(
-            copy, 0, StreamDataDecoder.BLOCK_LENGTH, StreamDataDecoder.SCHEMA_VERSION);
-        messages.add(() -> client.onStreamData(data, copy, StreamDataEncoder.BLOCK_LENGTH, length, clientNowNs));
-        return SENT;
-    }
-
-    @Override
-    public boolean isConnected(final long toClientId)
-    {
-        return true;
-    }
-
-    /** The node sends, and the client reads and asks for more. */
-    private void exchange()
-    {
-        clientNowNs += SECOND / 4;
-        client.doWork(connects, session, clientNowNs);
-        for (int i = 0; i < 3; i++)
-        {
-            streams.doWork(nowNs);
-        }
-        final List<Runnable> arrived = List.copyOf(messages);
-        messages.clear();
-        arrived.forEach(Runnable::run);
-    }
-
-    private void exchangeAll()
-    {
-        for (int i = 0; i < 20; i++)
-        {
-            exchange();
-        }
-    }
-
-    /** Another node, or another run of this one: it knows no subscriptions. */
-    private void reconnect()
-    {
-        streams = new Streams(this, new BufferPool(Long.MAX_VALUE))
-            .source(SourceKind.PUSH, new PushSource(replica));
-        messages.clear();
-        connects++;
-    }
-
     @BeforeEach
     void begin()
     {

@@ -177,6 +177,12 @@ abstract class PushHarness
 
     void send(final String text)
     {
+        propose(text);
+        settle();
+    }
+
+    void propose(final String text)
+    {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[24 + text.length()]);
         payload.putLong(0, session, LITTLE_ENDIAN);
         payload.putLong(8, ++sequence, LITTLE_ENDIAN);
@@ -186,7 +192,6 @@ abstract class PushHarness
         {
             cycle();
         }
-        settle();
     }
 
     void settle()
