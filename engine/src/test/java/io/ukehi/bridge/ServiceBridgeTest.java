@@ -458,6 +458,6 @@ class ServiceBridgeTest
                     cluster.scheduleTimer(9, timestamp + 10);
                 }
             }
-        }, 2);
+        }, 4);
     }
 }

@@ -122,22 +122,11 @@ final class NodeRules
             appliedIndex = applied;
             Violation.check(
                 applied <= replica.raft().commitIndex(), "applied never exceeds commit", node.id(), applied);
-            if (!replica.isBetweenTimers())
+            if (!replica.isBetweenTimers() && !replica.decider().isBeginning())
             {
-                node.world().checkState(node, applied, comparedDigest(replica));
+                node.world().checkState(node, applied, replica.stateDigest());
             }
         }
-    }
-
-    /**
-     * A bridged service may set a timer on the first leader alone. Until the first decision, the digest covers timers
-     * all the same, because the snapshots of release 0.3.0 have such digests.
-     */
-    private static long comparedDigest(final Replica replica)
-    {
-        final long digest = replica.stateDigest();
-        final boolean awaitsDecision = replica.decider().isWanted() && !replica.decider().isInForce();
-        return 0 != digest && awaitsDecision ? digest - replica.timerDigest() : digest;
     }
 
     /** @param index up to which a start knows the log to be committed. */

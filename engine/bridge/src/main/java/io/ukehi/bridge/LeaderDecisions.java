@@ -177,6 +177,12 @@ final class LeaderDecisions implements Decider
     }
 
     @Override
+    public boolean isBeginning()
+    {
+        return isWanted && isUnused && !state.isDecided;
+    }
+
+    @Override
     public boolean isDue()
     {
         return !state.isDecided || !state.closing.isEmpty() || !outlived.isEmpty();

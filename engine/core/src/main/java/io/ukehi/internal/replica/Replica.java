@@ -566,12 +566,6 @@ public final class Replica
         return applier.decider();
     }
 
-    /** Digest of the pending timers at {@link #appliedIndex()}. */
-    public long timerDigest()
-    {
-        return applier.timers().digest();
-    }
-
     /** Number of pending timers at {@link #appliedIndex()}. */
     public long timerCount()
     {

@@ -221,6 +221,7 @@ final class ReplicaSnapshots
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         hasPeers = raft.configuration().members().length > 1;
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
+            !applier.decider().isBeginning() &&
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
                 store.newest(), nowNs) &&
             !isSpared(raft, nowNs));

@@ -59,6 +59,15 @@ public interface Decider
         return false;
     }
 
+    /**
+     * Whether the cluster has had neither a command nor its first decision. The leader's timers may differ already, but
+     * the digest still covers them, as in release 0.3.0. So members must not compare their digests now.
+     */
+    default boolean isBeginning()
+    {
+        return false;
+    }
+
     /** Whether a decision is due even if no timer is. */
     default boolean isDue()
     {

@@ -159,7 +159,7 @@ public final class Timers
     }
 
     /** The sum of a hash over all timers: equal for equal timers, 0 if there are none. */
-    public long digest()
+    long digest()
     {
         return digest;
     }
