@@ -2,6 +2,8 @@ package io.ukehi.table;
 
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.TreeRecord;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -34,11 +36,30 @@ public final class BufferTable
 
     private final Rows rows;
     private final TableAccess access;
+    private final Fills fills;
 
-    BufferTable(final Rows rows)
+    BufferTable(final Rows rows, final Fills fills)
     {
+        this.fills = fills;
         this.rows = rows;
         this.access = rows.tables.access;
+    }
+
+    /**
+     * Declares that this table is filled from the rows of another one, once a state machine version is in force. Call
+     * it in a field initialiser or in the constructor, and keep the call in later builds.
+     *
+     * @param version 1 to the machine's {@code rulesVersion()}, and higher than every released version.
+     * @param visitor gets the key and the value of each row of the source once, in the order of the keys, and writes
+     *                the new rows. The capacity of each buffer is its length. If the visitor is refused, the step is
+     *                undone, reported and repeated after 10 s.
+     * @throws IllegalArgumentException if this table has a fill already, or is the source.
+     * @throws IllegalStateException    if the machine has started.
+     */
+    public BufferFill fillFrom(
+        final BufferTable source, final int version, final BiConsumer<DirectBuffer, DirectBuffer> visitor)
+    {
+        return fills.declare(rows.number, version, source, Objects.requireNonNull(visitor, "visitor"));
     }
 
     /** Returns the number with which the table was declared. */

@@ -36,11 +36,17 @@ final class DeferredServices implements Services
     private static final int NUMBER_OFFSET = 16;
     private static final int MESSAGE_OFFSET = 24;
     private static final long ABSENT = -1;
+    /** Above the indexes of a log, and below 2^53, from where JSON's readers round numbers. It must never change. */
+    private static final long ID_BASE = 5_000_000_000_000_000L;
+    /** Keys in the table of ids. */
+    private static final long LAST_UNIQUE_ID = 0;
+    private static final long OWN_TIMER_ID = 1;
 
     private final Tables tables;
     private final Rows timers;
     private final Rows sessions;
     private final Rows topics;
+    private final Rows ids;
     /** The sessions that this callback has closed, with their last messages. They can get more until it ends. */
     private final Long2LongHashMap closing = new Long2LongHashMap(ABSENT);
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -55,11 +61,59 @@ final class DeferredServices implements Services
         this.timers = tables.declare(Tables.TIMERS);
         this.sessions = tables.declare(Tables.SESSIONS);
         this.topics = tables.declare(Tables.TOPICS);
+        this.ids = tables.declare(Tables.IDS);
     }
 
     void start(final Services ofEngine)
     {
         engine = ofEngine;
+    }
+
+    long newUniqueId()
+    {
+        tables.access.checkWriter();
+        final long id = Math.max(ID_BASE, last(ids, LAST_UNIQUE_ID)) + 1;
+        putLast(ids, LAST_UNIQUE_ID, id);
+        return id;
+    }
+
+    /**
+     * Sets the one timer that the subclass does not see. A subclass may use any id, so this timer takes the lowest one
+     * that is free. Returns false at the limit of timers.
+     */
+    boolean scheduleOwnTimer(final long deadlineNs)
+    {
+        cancelOwnTimer();
+        long timerId = Long.MIN_VALUE;
+        while (Rows.NOT_FOUND != timers.valueLength(key(timerId), 0, Long.BYTES))
+        {
+            timerId++;
+        }
+        final boolean isSet = schedule(timerId, deadlineNs);
+        if (isSet)
+        {
+            putLast(ids, OWN_TIMER_ID, timerId);
+        }
+        return isSet;
+    }
+
+    void cancelOwnTimer()
+    {
+        final long timerId = last(ids, OWN_TIMER_ID);
+        if (ids.remove(key(OWN_TIMER_ID), 0, Long.BYTES))
+        {
+            cancel(timerId);
+        }
+    }
+
+    boolean hasOwnTimer()
+    {
+        return ABSENT != last(ids, OWN_TIMER_ID);
+    }
+
+    boolean isOwnTimer(final long timerId)
+    {
+        return timerId <= Long.MIN_VALUE + MAX_TIMERS && timerId == last(ids, OWN_TIMER_ID);
     }
 
     void onTimerFired(final long timerId)
@@ -144,7 +198,8 @@ final class DeferredServices implements Services
     {
         tables.access.checkWriter();
         final int limit = SPARE_TIMER_ID == timerId ? MAX_TIMERS : engine.timerLimit();
-        if (timers.tree.size() >= limit && Rows.NOT_FOUND == timers.valueLength(key(timerId), 0, Long.BYTES))
+        if (isOwnTimer(timerId) ||
+            timers.tree.size() >= limit && Rows.NOT_FOUND == timers.valueLength(key(timerId), 0, Long.BYTES))
         {
             return false;
         }
@@ -164,7 +219,7 @@ final class DeferredServices implements Services
     public boolean cancel(final long timerId)
     {
         tables.access.checkWriter();
-        final boolean isPending = timers.remove(key(timerId), 0, Long.BYTES);
+        final boolean isPending = !isOwnTimer(timerId) && timers.remove(key(timerId), 0, Long.BYTES);
         if (isPending)
         {
             defer(CANCEL, timerId, 0, value, 0, 0);
@@ -186,6 +241,14 @@ final class DeferredServices implements Services
         closing.put(sessionId, last);
         defer(CLOSE, sessionId, 0, value, 0, 0);
         return true;
+    }
+
+    /** A report changes no state, so it is neither held back nor undone. */
+    @Override
+    public void report(final Throwable problem)
+    {
+        tables.access.checkReader();
+        engine.report(problem);
     }
 
     private DirectBuffer key(final long id)

@@ -32,8 +32,8 @@ import org.agrona.DirectBuffer;
  * other respects the rules of {@link StateMachine} apply.
  * <p>
  * The methods of {@link StateMachine} that would bypass the tables are final. A subclass may override
- * {@link #onStart()}, {@link #maxReplyLength()}, {@link #rulesVersion()}, {@link #onRulesVersion} and
- * {@link #onRoleChange}, none of which can change a table.
+ * {@link #onStart()}, {@link #maxReplyLength()}, {@link #rulesVersion()}, {@link #lowestRulesVersion()},
+ * {@link #onRulesVersion} and {@link #onRoleChange}, none of which can change a table.
  */
 public abstract class TableMachine implements StateMachine
 {
@@ -72,6 +72,10 @@ public abstract class TableMachine implements StateMachine
     private final boolean hasOwnCapacity;
     private final Tables tables;
     private final DeferredServices services;
+    private final RefusalReports reports;
+    private final Fills fills;
+    /** Whether the present event is the timer of {@link Fills}. */
+    private boolean isFillStep;
     private long capacity;
     /** The capacity is no limit before the members agree, because it may differ between them. */
     private long limit = Long.MAX_VALUE;
@@ -105,6 +109,8 @@ public abstract class TableMachine implements StateMachine
         this.hasOwnCapacity = hasOwnCapacity;
         this.tables = new Tables();
         this.services = new DeferredServices(tables);
+        this.reports = new RefusalReports(services);
+        this.fills = new Fills(tables, services, reports);
     }
 
     /**
@@ -120,7 +126,7 @@ public abstract class TableMachine implements StateMachine
         {
             throw new IllegalArgumentException("a table's number must be 1 to " + MAX_TABLE_NUMBER + ": " + number);
         }
-        return new BufferTable(tables.declare(number));
+        return new BufferTable(tables.declare(number), fills);
     }
 
     /**
@@ -133,6 +139,16 @@ public abstract class TableMachine implements StateMachine
     protected final Services services()
     {
         return services;
+    }
+
+    /**
+     * Returns an id that this machine has not given out before, for a row or a timer. Ids rise by one from
+     * 5,000,000,000,000,001, so they differ from those that an earlier build took from the index of an entry. A refusal
+     * undoes the call. Only a callback that may change tables may make it.
+     */
+    protected final long newUniqueId()
+    {
+        return services.newUniqueId();
     }
 
     /** Applies a committed command, with the parameters of {@link StateMachine#onCommand}. */
@@ -184,7 +200,7 @@ public abstract class TableMachine implements StateMachine
      * Called after the changes of an event were undone. The event itself has happened and does not come again: the
      * timer has fired, or the session has begun or ended. This method may make other changes instead, such as setting
      * the timer again, which the state's limit always allows, or closing the new session. If they are refused too,
-     * nothing follows. The default does nothing.
+     * the machine {@link Services#report reports} that. The default reports the refusal, at most ten times a minute.
      *
      * @param id            the id of the timer or the session, or the term.
      * @param clusterTimeNs the cluster time of the event, in nanoseconds since the epoch.
@@ -192,6 +208,7 @@ public abstract class TableMachine implements StateMachine
     protected void onEventRefused(
         final RefusedException refusal, final Event event, final long id, final long clusterTimeNs)
     {
+        reports.onEvent(refusal, event, id, clusterTimeNs);
     }
 
     /** Does a little work between commands, as {@link StateMachine#doBackgroundWork} does. It may read tables. */
@@ -222,6 +239,7 @@ public abstract class TableMachine implements StateMachine
         tables.access.start();
         tables.access.nextPeriod();
         services.start(ofEngine);
+        fills.checkVersions(this);
         onStart();
         tables.access.handOver();
     }
@@ -230,6 +248,7 @@ public abstract class TableMachine implements StateMachine
     public final void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
+        fills.beginIfDue(header);
         final long sizeBefore = sizeWithoutSessions();
         RefusedException refusal = null;
         tables.begin();
@@ -282,6 +301,7 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onTimer(final CommandHeader header, final long timerId)
     {
+        fills.beginIfDue(header);
         onEvent(Event.TIMER, timerId, header.clusterTimeNs(), header, null);
     }
 
@@ -307,6 +327,7 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onNewTerm(final CommandHeader header)
     {
+        fills.beginIfDue(header);
         onEvent(Event.NEW_TERM, header.term(), header.clusterTimeNs(), header, null);
     }
 
@@ -315,11 +336,20 @@ public abstract class TableMachine implements StateMachine
     {
         // A timer that has fired leaves room for the next one.
         final long sizeBefore = sizeWithoutSessions();
+        isFillStep = Event.TIMER == event && services.isOwnTimer(id);
         record(event, id);
-        final RefusedException refusal = attempt(null, event, id, timeNs, header, reason, sizeBefore);
-        if (null != refusal)
+        if (isFillStep)
         {
-            attempt(refusal, event, id, timeNs, header, reason, sizeBefore);
+            fills.onTimerFired(header);
+        }
+        final RefusedException refusal = attempt(null, event, id, timeNs, header, reason, sizeBefore);
+        if (null != refusal && isFillStep)
+        {
+            fills.onStepRefused(refusal, header);
+        }
+        else if (null != refusal && null != attempt(refusal, event, id, timeNs, header, reason, sizeBefore))
+        {
+            reports.onEvent(refusal, event, id, timeNs);
         }
     }
 
@@ -352,6 +382,10 @@ public abstract class TableMachine implements StateMachine
             if (null != earlier)
             {
                 onEventRefused(earlier, event, id, timeNs);
+            }
+            else if (isFillStep)
+            {
+                fills.step(header);
             }
             else
             {
@@ -457,6 +491,7 @@ public abstract class TableMachine implements StateMachine
     public final SnapshotLoader onLoadSnapshot()
     {
         tables.access.nextPeriod();
+        fills.onLoadSnapshot();
         final SnapshotLoader loader = new TableSnapshot.Loader(tables);
         tables.access.handOver();
         return loader;

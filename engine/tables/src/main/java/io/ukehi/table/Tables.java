@@ -20,8 +20,11 @@ final class Tables implements Arena.Owner
     static final int TIMERS = -1;
     static final int SESSIONS = -2;
     static final int TOPICS = -3;
+    static final int IDS = -4;
+    /** Number of the table of {@link Fills}. */
+    static final int FILLS = -5;
 
-    private static final int MIN_NUMBER = TOPICS;
+    private static final int MIN_NUMBER = FILLS;
     private static final int NUMBER_MASK = 0xFFFF;
 
     final TableAccess access = new TableAccess();
@@ -130,6 +133,12 @@ final class Tables implements Arena.Owner
             throw RefusedException.WRITE_LIMIT;
         }
         written += bytes;
+    }
+
+    /** What the change has written so far, as {@link #charge} counts it. */
+    long written()
+    {
+        return written;
     }
 
     void commit()

@@ -16,6 +16,7 @@ final class RecordingEngine implements Services, CommandHeader, Reply
     final UnsafeBuffer reply = new UnsafeBuffer(new byte[64]);
     /** Null if calls are not noted. */
     List<String> calls = new ArrayList<>();
+    final List<Throwable> reports = new ArrayList<>();
     int timerLimit = MAX_TIMERS;
     private final Long2LongCounterMap pushed = new Long2LongCounterMap(0);
     private final Long2LongCounterMap published = new Long2LongCounterMap(0);
@@ -68,6 +69,12 @@ final class RecordingEngine implements Services, CommandHeader, Reply
     public boolean close(final long sessionId)
     {
         return note("close", sessionId, 0);
+    }
+
+    @Override
+    public void report(final Throwable problem)
+    {
+        reports.add(problem);
     }
 
     @Override

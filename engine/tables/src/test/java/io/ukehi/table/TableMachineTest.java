@@ -80,7 +80,8 @@ class TableMachineTest
                 open.add(method.getName() + method.getParameterCount());
             }
         }
-        assertEquals(Set.of("maxReplyLength0", "onRoleChange2", "onRulesVersion1", "onStart0", "rulesVersion0"), open);
+        assertEquals(Set.of("maxReplyLength0", "onRoleChange2", "onRulesVersion1", "onStart0", "rulesVersion0",
+                "lowestRulesVersion0"), open);
     }
 
     @Test
