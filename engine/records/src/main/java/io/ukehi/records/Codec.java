@@ -1,6 +1,7 @@
 package io.ukehi.records;
 
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -57,6 +58,23 @@ public interface Codec<T>
      * @throws IndexOutOfBoundsException if the buffer is too short.
      */
     int encode(T value, MutableDirectBuffer buffer, int offset, int version);
+
+    /**
+     * As {@link #encode(Object, MutableDirectBuffer, int, int)}, and tells what the bytes lose. The default tells
+     * nothing.
+     *
+     * @param onOmitted gets the name and the version of each component that is left out although it has a value other
+     *                  than its default.
+     */
+    default int encode(
+        final T value,
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int version,
+        final ObjIntConsumer<String> onOmitted)
+    {
+        return encode(value, buffer, offset, version);
+    }
 
     /**
      * Reads the value that fills exactly the given bytes. The value keeps no reference to the buffer.

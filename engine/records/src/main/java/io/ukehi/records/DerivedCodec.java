@@ -4,6 +4,7 @@ import io.ukehi.internal.records.Fault;
 import io.ukehi.internal.records.Format;
 import io.ukehi.internal.records.Marks;
 import java.lang.reflect.AnnotatedElement;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -48,7 +49,18 @@ class DerivedCodec<T> implements Codec<T>
     @Override
     public int encode(final T value, final MutableDirectBuffer buffer, final int offset, final int version)
     {
-        return format.encode(value, buffer, offset, version);
+        return format.encode(value, buffer, offset, version, null);
+    }
+
+    @Override
+    public int encode(
+        final T value,
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int version,
+        final ObjIntConsumer<String> onOmitted)
+    {
+        return format.encode(value, buffer, offset, version, onOmitted);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** The one context of a machine, which each callback reuses. */
 final class CallbackContext implements Context
@@ -17,13 +18,24 @@ final class CallbackContext implements Context
 
     private final Services services;
     private final Encoder encoder;
+    private final LongSupplier ids;
+    private final StreamTypes topics;
+    private final StreamTypes sessions;
     private CommandHeader header;
     private long timeNs;
 
-    CallbackContext(final Services services, final Encoder encoder)
+    CallbackContext(final Services services, final Encoder encoder, final LongSupplier ids)
     {
         this.services = services;
         this.encoder = encoder;
+        this.ids = ids;
+        this.topics = new StreamTypes("topic", services);
+        this.sessions = new StreamTypes("session", services);
+    }
+
+    void onSessionClosed(final long sessionId)
+    {
+        sessions.onEnded(sessionId);
     }
 
     Context of(final CommandHeader entry)
@@ -44,6 +56,12 @@ final class CallbackContext implements Context
     public Instant time()
     {
         return Instant.EPOCH.plusNanos(timeNs);
+    }
+
+    @Override
+    public long newUniqueId()
+    {
+        return ids.getAsLong();
     }
 
     @Override
@@ -76,18 +94,27 @@ final class CallbackContext implements Context
     @Override
     public <M> long push(final long sessionId, final MessageType<M> type, final M message)
     {
-        return type.since.isInForce() ?
-            services.push(sessionId, encoder.value.bytes, 0, encoder.message(type.codec, message)) : 0;
+        final long number = type.admit() ?
+            services.push(sessionId, encoder.value.bytes, 0, encoder.message(type, message)) : 0;
+        if (number > 0)
+        {
+            sessions.onSent(sessionId, type);
+        }
+        return number;
     }
 
     @Override
     public <M> long publish(final long topic, final MessageType<M> type, final M message)
     {
-        final long number = type.since.isInForce() ?
-            services.publish(topic, encoder.value.bytes, 0, encoder.message(type.codec, message)) : 0;
+        final long number = type.admit() ?
+            services.publish(topic, encoder.value.bytes, 0, encoder.message(type, message)) : 0;
         if (Services.TOPIC_LIMIT == number)
         {
             throw TOPIC_LIMIT;
+        }
+        if (number > 0)
+        {
+            topics.onSent(topic, type);
         }
         return number;
     }

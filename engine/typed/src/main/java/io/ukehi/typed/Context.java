@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The context of a command, a timer or a new term. It also describes the entry of the log. */
 public interface Context extends EventContext
 {
-    /** The entry's position in the log. Each command has its own, so it can serve as an id. Timers may share one. */
+    /** The entry's position in the log. Timers that fire together share it, so take ids from {@link #newUniqueId}. */
     long index();
 
     /** The term of the leader that wrote the entry. */

@@ -3,6 +3,8 @@ package io.ukehi.typed;
 import io.ukehi.internal.bounded.ShortCopy;
 import io.ukehi.records.Codec;
 import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.Services;
+import io.ukehi.table.RefusedException;
 import io.ukehi.table.RefusedException.Reason;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -20,29 +22,37 @@ final class Encoder
 
     private static final Refused TOO_LONG = new Refused(Reason.REPLY_TOO_LONG, "");
 
+    final Services services;
     final Scratch key = new Scratch();
     /** For a row's value, a message or the reply. */
     final Scratch value = new Scratch();
     /** For a value that is read. A codec gets only the value's bytes, so nothing has to be cleared. */
     final ExpandableArrayBuffer row = new ExpandableArrayBuffer();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private final Place replies = new Place(this, "the reply");
 
     int version;
     /** Whether the machine has told its highest version, which no declaration may raise from then on. */
     boolean isVersionKnown;
-    /** For the tester. Its message has names that can differ between builds, so it goes into no reply. */
+    /** For tests and reports. Its message has names that differ between builds, so it goes into no reply. */
     RuntimeException lastFailure;
 
-    /** Returns the length. The text {@code what} goes into replies, so it must never change. */
-    <T> int encode(final Codec<T> codec, final T object, final Scratch scratch, final String what)
+    Encoder(final Services services)
+    {
+        this.services = services;
+    }
+
+    /** Returns the length. */
+    <T> int encode(final Codec<T> codec, final T object, final Scratch scratch, final Place place)
     {
         try
         {
-            return scratch.used(codec.encode(object, scratch.cleared(), 0, version));
+            return scratch.used(codec.encode(object, scratch.cleared(), 0, version, place));
         }
         catch (final RuntimeException ex)
         {
-            throw refusal(ex, what);
+            place.onNotEncodable(codec, object, ex);
+            throw refusal(ex, place);
         }
     }
 
@@ -53,21 +63,28 @@ final class Encoder
         return codec.decode(view, 0, length, version);
     }
 
-    Refused refusal(final RuntimeException cause, final String what)
+    Refused refusal(final RuntimeException cause, final Place place)
     {
         lastFailure = cause;
-        return new Refused(Reason.NOT_ENCODABLE, what);
+        return new Refused(Reason.NOT_ENCODABLE, place.inReplies);
+    }
+
+    /** Adds the name of the component, which no reply may contain. */
+    RefusedException explained(final RefusedException refusal)
+    {
+        return Reason.NOT_ENCODABLE == refusal.reason() && null != lastFailure ?
+            new Refused(Reason.NOT_ENCODABLE, lastFailure.getMessage()) : refusal;
     }
 
     /** Encodes a message into {@link #value}, and returns its length. */
-    <M> int message(final Codec<M> codec, final M message)
+    <M> int message(final MessageType<M> type, final M message)
     {
-        return checked(encode(codec, message, value, "a message"));
+        return checked(encode(type.codec, message, value, type.place));
     }
 
     <R> void reply(final Codec<R> codec, final R result, final Reply reply)
     {
-        final int length = encode(codec, result, value, "the reply");
+        final int length = encode(codec, result, value, replies);
         final MutableDirectBuffer buffer = reply.buffer(checked(Envelope.HEAD_LENGTH + length));
         buffer.putByte(0, Envelope.VALUE);
         ShortCopy.copy(value.bytes, 0, buffer, Envelope.HEAD_LENGTH, length);

@@ -15,10 +15,20 @@ public interface EventContext
     Instant time();
 
     /**
+     * Returns an id that this machine has not given out before, for a row or a timer. Ids rise by one from
+     * 5,000,000,000,000,001, so they differ from those that an earlier build took from {@link Context#index()}. A
+     * refusal undoes the call.
+     */
+    default long newUniqueId()
+    {
+        throw new UnsupportedOperationException("this is not the context of a TypedMachine");
+    }
+
+    /**
      * Sets a timer, so that {@link TypedMachine#applyTimer(long, Context)} is called once at or after a cluster time.
      * Timers survive restarts and changes of the leader.
      *
-     * @param timerId  an id of your choice, such as {@link Context#index()}. A pending timer gets the new deadline.
+     * @param timerId  an id of your choice, such as {@link #newUniqueId()}. A pending timer gets the new deadline.
      * @param deadline a time after the year 2262 counts as that year.
      * @throws Refused if the timer is new, and as many as {@code ukehi.timer.limit} are pending.
      */

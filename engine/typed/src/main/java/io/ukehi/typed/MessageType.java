@@ -1,20 +1,36 @@
 package io.ukehi.typed;
 
 import io.ukehi.records.Codec;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 
 /**
  * A type of message that a machine has declared with {@link TypedMachine#messages(int, Class)}. A message consists of
- * its codec's bytes alone. So a client reads it with {@code Codec.of(type).lenient()}.
+ * its codec's bytes alone, and a client reads it with {@code Codec.of(type).lenient()}. Those bytes do not tell the
+ * type, so all further types of a machine should be {@link #numbered()}.
  *
  * @param <M> the type of the messages.
  */
 public final class MessageType<M>
 {
-    final Codec<M> codec;
+    final int number;
     final FirstVersion since;
+    final Place place;
+    /** Whether the type's own codec takes any bytes of the right length, and so also a numbered message. */
+    final boolean acceptsAnyBytes;
+    Codec<M> codec;
+    private final TypedMachine<?, ?, ?> machine;
 
-    MessageType(final Codec<M> codec, final FirstVersion since)
+    MessageType(final int number, final Codec<M> codec, final FirstVersion since, final TypedMachine<?, ?, ?> machine)
     {
+        this.number = number;
+        this.machine = machine;
+        this.place = new Place(machine.encoder, "a message of type " + number, "a message");
+        this.acceptsAnyBytes =
+            Stream.of(UUID.class, Double.class, double.class).anyMatch(type -> codec.equals(Codec.of(type)));
         this.codec = codec;
         this.since = since;
     }
@@ -22,7 +38,7 @@ public final class MessageType<M>
     /**
      * Marks messages that earlier builds of the program do not send. Call it where you declare the type. Below this
      * state machine version no such message is sent, as on an old member: {@link EventContext#push} and
-     * {@link EventContext#publish} return 0.
+     * {@link EventContext#publish} return 0, and the node reports the first such call.
      *
      * @param version 1 or more. It must never change.
      * @return this.
@@ -32,5 +48,49 @@ public final class MessageType<M>
     {
         since.set(version);
         return this;
+    }
+
+    /**
+     * Puts the type's number before each message, so that it can share a topic or a session with other types. Call it
+     * where you declare the type. It changes the bytes, so never add it to a released type, and never remove it.
+     *
+     * @return this.
+     * @throws IllegalStateException if the machine has started.
+     */
+    public MessageType<M> numbered()
+    {
+        if (!isNumbered())
+        {
+            machine.declareNumbered(number);
+            codec = numberedCodec(number, codec);
+        }
+        return this;
+    }
+
+    /** Returns the codec with which a client reads a {@link #numbered()} type. It refuses all other messages. */
+    public static <M> Codec<M> numberedCodec(final int number, final Codec<M> content)
+    {
+        return new NumberedCodec<>(number, Objects.requireNonNull(content, "content"));
+    }
+
+    /** Returns the number of a message's type, if that type is {@link #numbered()}. */
+    public static OptionalInt numberOf(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return NumberedCodec.numberOf(buffer, offset, length);
+    }
+
+    boolean isNumbered()
+    {
+        return codec instanceof NumberedCodec;
+    }
+
+    /** Returns whether a message may be sent, and reports the first one that may not. */
+    boolean admit()
+    {
+        if (!since.isInForce())
+        {
+            place.onDropped(since.get());
+        }
+        return since.isInForce();
     }
 }

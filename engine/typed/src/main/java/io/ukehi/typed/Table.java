@@ -3,10 +3,13 @@ package io.ukehi.typed;
 import io.ukehi.records.Codec;
 import io.ukehi.records.KeyCodec;
 import io.ukehi.records.MalformedBytesException;
+import io.ukehi.table.BufferFill;
 import io.ukehi.table.BufferTable;
 import io.ukehi.table.RefusedException;
 import io.ukehi.table.TableCursor;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,30 +33,33 @@ public final class Table<K, V>
     private final BufferTable rows;
     private final KeyCodec<K> keys;
     private final Codec<V> values;
+    private final TypedMachine<?, ?, ?> machine;
     private final Encoder encoder;
     private final FirstVersion since;
-    private final String aKey;
-    private final String aValue;
+    private final Place aKey;
+    private final Place aValue;
 
     Table(
         final BufferTable rows,
         final KeyCodec<K> keys,
         final Codec<V> values,
-        final Encoder encoder,
+        final TypedMachine<?, ?, ?> machine,
         final FirstVersion since)
     {
         this.rows = rows;
         this.keys = keys;
         this.values = values;
-        this.encoder = encoder;
+        this.machine = machine;
+        this.encoder = machine.encoder;
         this.since = since;
-        this.aKey = "a key of table " + rows.number();
-        this.aValue = "a value of table " + rows.number();
+        this.aKey = new Place(encoder, "a key of table " + rows.number());
+        this.aValue = new Place(encoder, "a value of table " + rows.number());
     }
 
     /**
      * Marks a table that earlier builds of the program do not have. Call it where you declare the table. Below this
-     * state machine version the table stays empty, as on an old member: {@link #put} stores nothing.
+     * state machine version the table stays empty, as on an old member: {@link #put} stores nothing, and the node
+     * reports the first such call.
      *
      * @param version 1 or more. It must never change.
      * @return this.
@@ -63,6 +69,32 @@ public final class Table<K, V>
     {
         since.set(version);
         return this;
+    }
+
+    /**
+     * Declares that this table is filled from the rows of another one, as {@link BufferTable#fillFrom} does.
+     *
+     * @param version the state machine version with which the fill begins. It must be higher than every released
+     *                version, and must never change.
+     * @param visitor gets the key and the value of each row of the source once, and writes the new rows.
+     * @throws IllegalArgumentException also if this table or the source comes with a later version than the fill.
+     */
+    public <S, T> Fill<S> fillFrom(final Table<S, T> source, final int version, final BiConsumer<S, T> visitor)
+    {
+        Objects.requireNonNull(visitor, "visitor");
+        final FirstVersion begin = new FirstVersion(encoder);
+        begin.set(version);
+        final int lowest = Math.max(since.get(), source.since.get());
+        if (version < lowest)
+        {
+            throw new IllegalArgumentException("the fill of table " + rows.number() + " would begin before its " +
+                "tables exist: give it the version " + lowest + " or a higher one");
+        }
+        final BufferFill fill = rows.fillFrom(
+            source.rows, version, (key, value) -> visitor.accept(source.keyOf(key), source.valueOf(value)));
+        machine.declare(
+            "rows of table " + source.rows.number() + " that fill table " + rows.number(), source.keys, begin);
+        return new Fill<>(fill, source, begin);
     }
 
     /** Returns the number of rows. */
@@ -105,6 +137,7 @@ public final class Table<K, V>
     {
         if (!exists())
         {
+            aValue.onDropped(since.get());
             return true;
         }
         final int keyLength = encode(key);
@@ -197,8 +230,21 @@ public final class Table<K, V>
 
     Row<K, V> rowAt(final TableCursor cursor)
     {
-        return new Row<>(
-            keys.decode(cursor.key(), 0, cursor.key().capacity(), encoder.version),
-            values.decode(cursor.value(), 0, cursor.value().capacity(), encoder.version));
+        return new Row<>(keyOf(cursor.key()), valueOf(cursor.value()));
+    }
+
+    private K keyOf(final DirectBuffer bytes)
+    {
+        return keys.decode(bytes, 0, bytes.capacity(), encoder.version);
+    }
+
+    private V valueOf(final DirectBuffer bytes)
+    {
+        return values.decode(bytes, 0, bytes.capacity(), encoder.version);
+    }
+
+    boolean isPassedBy(final BufferFill fill, final K key)
+    {
+        return fill.hasPassed(encoder.key.bytes, 0, encode(key));
     }
 }

@@ -13,6 +13,7 @@ import io.ukehi.table.RefusedException;
 import io.ukehi.table.RefusedException.Reason;
 import io.ukehi.table.TableMachine;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -54,9 +55,12 @@ import org.agrona.DirectBuffer;
  */
 public abstract class TypedMachine<C, Q, R> extends TableMachine
 {
-    final Encoder encoder = new Encoder();
+    private static final String MESSAGES = "messages of type ";
+    private static final String NUMBERED_MESSAGES = "numbered " + MESSAGES;
 
-    private final CallbackContext context = new CallbackContext(services(), encoder);
+    final Encoder encoder = new Encoder(services());
+
+    private final CallbackContext context = new CallbackContext(services(), encoder, this::newUniqueId);
     /** All codecs, by their names in the schema. */
     private final SortedMap<String, Declared> declared = new TreeMap<>();
     private final Codecs<C, Q, R> codecs;
@@ -100,7 +104,20 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
         return given;
     }
 
-    private void declare(final String name, final Codec<?> codec, final FirstVersion since)
+    /** Another name in the schema, so that its check notices the other bytes. */
+    void declareNumbered(final int number)
+    {
+        final Declared plain = declared.get(MESSAGES + number);
+        declare(NUMBERED_MESSAGES + number, plain.codec, plain.since);
+        declared.remove(MESSAGES + number);
+    }
+
+    boolean hasNumbered(final int number)
+    {
+        return declared.containsKey(NUMBERED_MESSAGES + number);
+    }
+
+    void declare(final String name, final Codec<?> codec, final FirstVersion since)
     {
         if (encoder.isVersionKnown)
         {
@@ -131,14 +148,15 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
         final FirstVersion since = new FirstVersion(encoder);
         declare("keys of table " + number, keys, since);
         declare("values of table " + number, values, since);
-        return new Table<>(rows, keys, values, encoder, since);
+        return new Table<>(rows, keys, values, this, since);
     }
 
     /**
      * Declares a type of messages, for {@link EventContext#push} and {@link EventContext#publish}. Call it in a field
      * initialiser or in the constructor.
      *
-     * @param number names the type in the {@link #schema()}, so it must never change. It is not sent.
+     * @param number names the type in the {@link #schema()}, so it must never change. It is sent only if the type
+     *               is {@link MessageType#numbered()}.
      * @throws IllegalArgumentException if the number is taken by other messages, or the type cannot be encoded.
      */
     protected final <M> MessageType<M> messages(final int number, final Class<M> type)
@@ -150,8 +168,9 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     protected final <M> MessageType<M> messages(final int number, final Codec<M> codec)
     {
         final FirstVersion since = new FirstVersion(encoder);
-        declare("messages of type " + number, codec, since);
-        return new MessageType<>(codec, since);
+        // A number that is taken has one of the two names.
+        declare((hasNumbered(number) ? NUMBERED_MESSAGES : MESSAGES) + number, codec, since);
+        return new MessageType<>(number, codec, since, this);
     }
 
     /**
@@ -196,13 +215,16 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
 
     /**
      * Called after the changes of a timer or another event were refused and undone. The event does not come again, but
-     * this method may make other changes, such as setting the timer again. The default does nothing.
+     * this method may make other changes, such as setting the timer again. The default reports the refusal to
+     * the node's error handler, and so fails a test. Call it for the refusals that you do not handle.
      *
      * @param id the id of the timer or the session, or the term.
      */
     protected void onEventRefused(
         final RefusedException refusal, final Event event, final long id, final EventContext context)
     {
+        super.onEventRefused(
+            encoder.explained(refusal), event, id, ChronoUnit.NANOS.between(Instant.EPOCH, context.time()));
     }
 
     /**
@@ -322,6 +344,7 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     @Override
     protected final void applySessionClosed(final long sessionId, final long clusterTimeNs, final SessionEnd reason)
     {
+        context.onSessionClosed(sessionId);
         applySessionClosed(sessionId, reason, context.at(clusterTimeNs));
     }
 

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
  */
 public final class Comparison
 {
+    /** The name that a typed machine gives the codec of messages whose bytes do not tell their type. */
+    private static final String PLAIN_MESSAGES = "messages of type ";
+
     private record Visit(String before, String now, boolean isKey)
     {
     }
@@ -43,6 +46,7 @@ public final class Comparison
         }
         stored.roots.forEach(comparison::compareRoot);
         current.roots.forEach(comparison::compareRootVersion);
+        comparison.compareMessages();
         return List.copyOf(comparison.conflicts);
     }
 
@@ -61,6 +65,21 @@ public final class Comparison
         else if (before.isKey() != now.isKey())
         {
             conflicts.add(subject + " changed between Codec and KeyCodec, which write different bytes. Keep its kind");
+        }
+    }
+
+    /** A description does not say where messages go, so a new type may meet any other one. */
+    private void compareMessages()
+    {
+        final List<String> plain =
+            current.roots.keySet().stream().filter(name -> name.startsWith(PLAIN_MESSAGES)).toList();
+        for (final String name : plain)
+        {
+            if (plain.size() > 1 && !stored.roots.containsKey(name))
+            {
+                conflicts.add("The " + name + " are new, and a reader would take them for those of another type on " +
+                    "the same topic or session. Declare them with numbered()");
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import java.lang.invoke.MethodType;
  */
 record ComponentCoder(
     String name,
+    String fullName,
     int since,
     Class<?> type,
     Coder coder,
@@ -43,8 +44,8 @@ record ComponentCoder(
         accessor = MethodHandles.explicitCastArguments(
             accessor, MethodType.methodType(type.isPrimitive() ? long.class : Object.class, Object.class));
         return new ComponentCoder(
-            component.name(), component.since(), type, coder, accessor, component.shape().defaultValue(), isFramed,
-            isLast);
+            component.name(), component.accessor().getDeclaringClass().getSimpleName() + "." + component.name(),
+            component.since(), type, coder, accessor, component.shape().defaultValue(), isFramed, isLast);
     }
 
     /** A handle that takes an {@link Input}, and returns the component in its declared type. */
@@ -87,6 +88,10 @@ record ComponentCoder(
                 out.keep();
             }
         }
+        else if (null != out.onOmitted && hasValue(record))
+        {
+            out.onOmitted.accept(fullName, since);
+        }
     }
 
     void write(final Output out, final Object record) throws Throwable
@@ -106,6 +111,28 @@ record ComponentCoder(
             {
                 out.keep();
             }
+        }
+        else if (null != out.onOmitted && hasValue(record))
+        {
+            out.onOmitted.accept(fullName, since);
+        }
+    }
+
+    private boolean hasValue(final Object record) throws Throwable
+    {
+        try
+        {
+            if (type.isPrimitive())
+            {
+                return 0 != (long)accessor.invokeExact(record);
+            }
+            final Object value = (Object)accessor.invokeExact(record);
+            return null != value && !isDefault(value);
+        }
+        catch (final RuntimeException ignore)
+        {
+            // An old member does not call this accessor, so its failure must not change the result.
+            return false;
         }
     }
 

@@ -2,6 +2,7 @@ package io.ukehi.internal.records;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -40,7 +41,9 @@ public final class Format
     }
 
     /** Returns the length. Throws an {@link IllegalArgumentException} if the value has no encoding. */
-    public int encode(final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
+    public int encode(
+        final Object value, final MutableDirectBuffer buffer, final int offset, final int version,
+        final ObjIntConsumer<String> onOmitted)
     {
         checked(version);
         // Each access to a table encodes a key. For the commonest one, the output would cost more than the access.
@@ -48,13 +51,18 @@ public final class Format
         {
             return KeyFormat.putLong(number, buffer, offset);
         }
-        return encodeThroughOutput(value, buffer, offset, version);
+        return encodeThroughOutput(value, buffer, offset, version, onOmitted);
     }
 
     private int encodeThroughOutput(
-        final Object value, final MutableDirectBuffer buffer, final int offset, final int version)
+        final Object value, final MutableDirectBuffer buffer, final int offset, final int version,
+        final ObjIntConsumer<String> onOmitted)
     {
         final Output out = Output.open(version);
+        if (version < highestVersion)
+        {
+            out.onOmitted = onOmitted;
+        }
         try
         {
             coder.write(out, Output.notNull(value));

@@ -2,6 +2,7 @@ package io.ukehi.internal.records;
 
 import io.ukehi.internal.bounded.ShortCopy;
 import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
 import org.agrona.BitUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,6 +29,8 @@ final class Output
     private int elements;
     private int records;
     private boolean isOpen;
+    /** Gets the components of later versions that have values; null if nobody asks. */
+    ObjIntConsumer<String> onOmitted;
 
     static Output open(final int version)
     {
@@ -57,6 +60,7 @@ final class Output
     void close()
     {
         isOpen = false;
+        onOmitted = null;
         if (bytes.length > Limits.KEPT_ARRAY_LENGTH)
         {
             bytes = new byte[Limits.FIRST_ARRAY_LENGTH];

@@ -1,0 +1,25 @@
+package io.ukehi.statemachine;
+
+/**
+ * The {@link Services#report report} that a state machine has written something before its state machine version was
+ * in force. Old members cannot write it, so no member has. The node keeps running.
+ */
+public final class VersionNotInForceException extends RuntimeException
+{
+    private static final long serialVersionUID = 1L;
+
+    private final boolean isRefusal;
+
+    /** Creates a report. See {@link #isRefusal()}. */
+    public VersionNotInForceException(final String message, final boolean isRefusal)
+    {
+        super(message);
+        this.isRefusal = isRefusal;
+    }
+
+    /** Returns true if the whole command, event or query was refused, and false if only this write was dropped. */
+    public boolean isRefusal()
+    {
+        return isRefusal;
+    }
+}
