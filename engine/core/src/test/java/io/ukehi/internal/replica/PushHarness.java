@@ -42,6 +42,7 @@ abstract class PushHarness
     private SnapshotStore store;
     Replica replica;
     QueryFailedException queryFailure;
+    final List<String> reports = new ArrayList<>();
     Echo echo;
     long session;
     private long sequence;
@@ -62,6 +63,7 @@ abstract class PushHarness
         @Override
         public void onSessionOpened(final long sessionId, final long clusterTimeNs)
         {
+            services.report(new IllegalStateException("opened " + sessionId));
             numbers.add(services.push(sessionId, new UnsafeBuffer("hello".getBytes()), 0, 5));
         }
 
@@ -118,6 +120,12 @@ abstract class PushHarness
 
     private final class Told extends IgnoringListener
     {
+        @Override
+        public void onReported(final Throwable problem)
+        {
+            reports.add(problem.getMessage() + (replica.isRecovering() ? " in the replay" : ""));
+        }
+
         @Override
         public void onQueryFailed(final QueryFailedException failure)
         {
