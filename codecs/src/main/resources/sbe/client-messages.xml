@@ -6,7 +6,7 @@
   and variable data included, without the four bytes of the checksum itself.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.ukehi.codecs.client" id="2" version="6" semanticVersion="1.5"
+                   package="io.ukehi.codecs.client" id="2" version="7" semanticVersion="1.6"
                    description="Messages between clients and nodes" byteOrder="littleEndian">
     <types>
         <composite name="messageHeader" description="Identifies the message and its schema">
@@ -33,6 +33,7 @@
         <type name="Timeout" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds; 0 if the node does not say"/>
         <type name="GroupCount" primitiveType="int32" presence="optional" nullValue="0" description="Number of groups in each member; 0 if the node does not say"/>
         <type name="Flag" primitiveType="uint8" presence="optional" nullValue="0" description="1 for yes; 0 for no, or if the sender does not say"/>
+        <type name="RulesVersion" primitiveType="int32" presence="optional" nullValue="-1" description="A state machine version; -1 if the node does not say"/>
         <type name="Size" primitiveType="int64" presence="optional" nullValue="-1" description="Bytes as the state machine counts them; -1 if the node does not say"/>
         <type name="Time" primitiveType="int64" presence="optional" nullValue="0" description="Nanoseconds since the epoch; 0 if the node does not say"/>
         <type name="CorrelationId" primitiveType="int64" description="Chosen by the client, and higher for each request; the answer repeats it"/>
@@ -113,6 +114,9 @@
             <validValue name="PROMOTE_MEMBER" description="To the leader: promote the target from learner to voter">7</validValue>
             <validValue name="LIST_MEMBERS" description="To any member: list the members that it knows">8</validValue>
             <validValue name="LIST_SENDERS" sinceVersion="6" description="To the leader: list the named senders whose names sort after the text in the field member">9</validValue>
+            <validValue name="HOLD_RULES_VERSION" sinceVersion="7" description="To the leader: keep the state machine version from rising by itself">10</validValue>
+            <validValue name="RAISE_RULES_VERSION" sinceVersion="7" description="To the leader: raise the state machine version to the number in the field targetId, or with -1 to the highest that all members know">11</validValue>
+            <validValue name="RELEASE_RULES_VERSION" sinceVersion="7" description="To the leader: let the state machine version rise by itself again">12</validValue>
         </enum>
         <enum name="AdminCode" encodingType="uint8" description="Result of an operator's request">
             <validValue name="STARTED" description="The operation has begun. The node's status shows when it is complete">0</validValue>
@@ -335,6 +339,10 @@
         <field name="stateSize" id="26" type="Size" sinceVersion="5" description="StateMachine.stateSize() at appliedIndex; -1 if unknown"/>
         <field name="stateLimit" id="27" type="Size" sinceVersion="5" description="Limit of stateSize on which the members have agreed; -1 if there is none"/>
         <field name="clusterTimeNs" id="28" type="Time" sinceVersion="5" description="Current cluster time if the node is the leader; otherwise 0"/>
+        <field name="rulesVersion" id="29" type="RulesVersion" sinceVersion="7" description="State machine version in force at commitIndex; -1 while that is 0"/>
+        <field name="lowestRulesVersion" id="30" type="RulesVersion" sinceVersion="7" description="Lowest version that the node's program runs"/>
+        <field name="highestRulesVersion" id="31" type="RulesVersion" sinceVersion="7" description="Highest version that the node's program runs"/>
+        <field name="rulesVersionHeld" id="32" type="uint8" sinceVersion="7" description="1 if an operator holds the version in force, otherwise 0"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">
@@ -420,7 +428,7 @@
         <field name="nodeId" id="6" type="NodeId" description="The node that answers"/>
         <field name="leaderId" id="7" type="NodeId"/>
         <field name="code" id="8" type="AdminCode"/>
-        <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For LIST_SENDERS: as many lines as fit, none after the last name; each has the name, the last number, 1 if the holder has a session and else 0, the nanoseconds since its last use, the bytes of its kept replies, and the URL-encoded description of the holder, separated by blanks. For other operations: what went wrong, or empty"/>
+        <data name="text" id="9" type="varAscii" description="For LIST_MEMBERS: the members, separated by commas, each as ID=HOST:PEERPORT:CLIENTPORT STATE. A leader appends the member's durable index and one of the words leads, heard and silent. Last comes log:ID in hexadecimal, if the member's log id is known. For LIST_SENDERS: as many lines as fit, none after the last name; each has the name, the last number, 1 if the holder has a session and else 0, the nanoseconds since its last use, the bytes of its kept replies, and the URL-encoded description of the holder, separated by blanks. For a completed request about the state machine version: a sentence on the version in force. For other operations: what went wrong, or empty"/>
     </sbe:message>
 
     <sbe:message name="Members" id="32" description="Sent to connected clients, after the answer to a Connect and when the members change">

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.client.ClientContext;
+import io.ukehi.client.MemberVersions;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.internal.cli.offline.QuorumRecovery;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.storage.FileStorage;
@@ -16,7 +19,9 @@ import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.UnknownRulesException;
 import io.ukehi.testkit.StateMachineTester;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -230,5 +235,63 @@ class RulesVersionTest
     {
         assertThrows(IllegalArgumentException.class, () -> new StateMachineTester<>(() -> new Sum(3, 2)));
         assertThrows(IllegalArgumentException.class, () -> new StateMachineTester<>(() -> new Sum(-1, 2)));
+        }
+
+    private static UkehiClient clientOf(final TestCluster cluster)
+    {
+        return UkehiClient.openForQueries(new ClientContext().embeddedDriver(true).endpoints(cluster.members()));
+    }
+
+    @Tag("long")
+    @Test
+    void shouldLetMembersGoBackWhileTheVersionIsHeld() throws Exception
+    {
+        final Duration timeout = Duration.ofSeconds(20);
+        Arrays.fill(programs, 1);
+        try (TestCluster cluster = new TestCluster(directory, 3).settings(this::configure).start();
+            UkehiClient client = clientOf(cluster))
+        {
+            add(cluster.awaitLeader(), 1);
+            assertTrue(client.holdRulesVersion(timeout).isSuccess());
+            final long index = cluster.awaitLeader().counter(NodeCounters.Kind.COMMIT_INDEX);
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.APPLIED_INDEX, index));
+            IntStream.rangeClosed(1, 3).forEach(id -> client.takeSnapshot(id, timeout));
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.SNAPSHOT_INDEX, index));
+            IntStream.rangeClosed(1, 3).forEach(cluster::stop);
+            Arrays.fill(programs, 2);
+            add(cluster.start().awaitLeader(), 10);
+            assertEquals(new MemberVersions(1, true, 0, 2), client.status(3, timeout).versions());
+
+            upgrade(cluster, 3, 1);
+            awaitTotals(22);
+            final String refusal = client.raiseRulesVersion(2, timeout).text();
+            assertTrue(refusal.contains("member 3 knows only versions up to 1"), refusal);
+
+            upgrade(cluster, 3, 2);
+            assertEquals(
+                "state machine version 2 is in force, and is held", client.raiseRulesVersion(-1, timeout).text());
+            add(cluster.awaitLeader(), 100);
+            awaitTotals(322);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void shouldBeginWithTheVersionOfTwoFoundersAndStopALateOlderProgram() throws Exception
+    {
+        programs[1] = 2;
+        programs[2] = 2;
+        try (TestCluster cluster = new TestCluster(directory, 3)
+            .settings(context -> configure(context).bootstrapTimeoutNs(Duration.ofSeconds(1).toNanos())))
+        {
+            cluster.start(1);
+            cluster.start(2);
+            add(cluster.awaitSomeLeader(), 1);
+            final UkehiNode late = cluster.start(3);
+            Await.await(() -> null != late.failure());
+            assertEquals(2, ((UnknownRulesException)late.failure()).version());
+            upgrade(cluster, 3, 2);
+            awaitTotals(3);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.ukehi.internal.raft.Configuration;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
+import java.util.Arrays;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.DirectBuffer;
 
@@ -88,12 +89,18 @@ final class ProgramVersions
 
     /**
      * A configuration is in a log. If it is the first with this version, all its members know it. Somebody who joins
-     * later may not.
+     * later may not, and neither may the minority without which a cluster begins.
      */
     void onConfiguration(final Configuration before, final Configuration configuration)
     {
         final int version = configuration.rulesVersion();
-        if (version > (null == before ? 0 : before.rulesVersion()))
+        if (null == before)
+        {
+            final long count = Arrays.stream(configuration.voters()).filter(id -> programs[id] >= version).count();
+            Violation.check(2 * count > configuration.voters().length,
+                "a version begins when all members know it", (int)count, version);
+        }
+        else if (version > before.rulesVersion())
         {
             for (final int id : configuration.members())
             {

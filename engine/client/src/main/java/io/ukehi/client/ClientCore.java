@@ -360,9 +360,20 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
     boolean askAdmin(final Member member, final AdminOperation operation, final int targetId, final String subject)
     {
         adminAnswer = null;
-        return !transport.port.isClosed() && clusters.isSettled() &&
-            leader.isSurelyOpen(member, clock.nanoTime()) &&
-            requests.admin(member, ++lastAdminId, operation, targetId, subject);
+        if (transport.port.isClosed() || !clusters.isSettled() || !leader.isSurelyOpen(member, clock.nanoTime()))
+        {
+            return false;
+        }
+        if (operation.value() >= AdminOperation.HOLD_RULES_VERSION.value() &&
+            member.protocol < StatusReplyDecoder.rulesVersionSinceVersion())
+        {
+            // The member would drop the request without an answer.
+            lastAdminId++;
+            adminAnswer = new AdminAnswer(AdminCode.UNSUPPORTED, "member " + member.id + " runs Ukehi 0.4.0 or " +
+                "before. Upgrade Ukehi on all members first, without a new state machine version");
+            return true;
+        }
+        return requests.admin(member, ++lastAdminId, operation, targetId, subject);
     }
 
     int outstandingCount()
@@ -475,6 +486,7 @@ final class ClientCore implements ResponseHandler, MemberClusters.Listener
         if (null != from)
         {
             from.answer = ConnectCode.get(rawCode);
+            from.protocol = reply.actingVersion();
             from.knowsOtherCluster = reply.foreignMembers() > 0;
             final short keysAndNames = reply.keysAndNamesRaw();
             from.keysAndNames = keysAndNames > Availability.AVAILABLE.value() ?

@@ -29,6 +29,7 @@ import io.ukehi.raft.MemberState;
  * @param stateSize     bytes of its state, as the state machine counts them; -1 if it does not say.
  * @param stateLimit    the agreed limit of those bytes; -1 if there is none, or it does not say.
  * @param clusterTimeNs present cluster time in nanoseconds since the epoch if it leads; 0 if it does not say.
+ * @param versions      the state machine version in force, and the versions that its program runs.
  */
 public record MemberStatus(
     int nodeId,
@@ -49,7 +50,8 @@ public record MemberStatus(
     long identity,
     long stateSize,
     long stateLimit,
-    long clusterTimeNs)
+    long clusterTimeNs,
+    MemberVersions versions)
 {
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
@@ -99,17 +101,46 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, -1, -1, 0);
     }
 
+    /** The status of a member that sends no {@link #versions()}. */
+    public MemberStatus(
+        final int nodeId,
+        final int leaderId,
+        final NodeRole role,
+        final long term,
+        final long firstIndex,
+        final long lastIndex,
+        final long durableIndex,
+        final long commitIndex,
+        final long appliedIndex,
+        final long stateDigest,
+        final long electionCount,
+        final long errorCount,
+        final long doubtfulTo,
+        final MemberSnapshots snapshots,
+        final int sessionCount,
+        final long identity,
+        final long stateSize,
+        final long stateLimit,
+        final long clusterTimeNs)
+    {
+        this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
+            electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, stateSize, stateLimit,
+            clusterTimeNs, MemberVersions.UNKNOWN);
+    }
+
     static MemberStatus of(final StatusReplyDecoder reply)
     {
         final NodeRole role = reply.roleRaw() > NodeRole.DOUBTFUL.value() ? NodeRole.NULL_VAL : reply.role();
         final MemberSnapshots snapshots = new MemberSnapshots(
             reply.snapshotIndex(), reply.snapshotTakenBytes(), reply.snapshotSentPercent(),
             reply.snapshotReceivedPercent(), reply.snapshotLoadedPercent());
+        final MemberVersions versions = new MemberVersions(reply.rulesVersion(), 1 == reply.rulesVersionHeld(),
+            reply.lowestRulesVersion(), reply.highestRulesVersion());
         return new MemberStatus(
             reply.nodeId(), reply.leaderId(), role, reply.term(), reply.firstIndex(), reply.lastIndex(),
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
             reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
-            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs());
+            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions);
     }
 
     /** What the member is doing now: leading, following, recovering, and so on. */

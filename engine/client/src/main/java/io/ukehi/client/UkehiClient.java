@@ -812,6 +812,39 @@ public final class UkehiClient implements AutoCloseable
     }
 
     /**
+     * Holds the state machine version that is in force, so that it does not rise when all members run a newer program.
+     * Members can then go back to the earlier program. Call it before the last member gets the new one. The hold lasts
+     * until {@link #releaseRulesVersion}, also through restarts and restores.
+     *
+     * @return {@link AdminOutcome#DONE} when the hold is committed; INVALID or UNSUPPORTED, with the member and the
+     *         remedy, until all members have run Ukehi 0.5.0 together; IN_PROGRESS while the members change.
+     * @throws ClientTimeoutException if no answer came in time. You may repeat the request.
+     * @see MemberStatus#versions()
+     */
+    public AdminAnswer holdRulesVersion(final Duration timeout)
+    {
+        return operator.askLeader(AdminOperation.HOLD_RULES_VERSION, 0, "", nanos(timeout));
+    }
+
+    /**
+     * Raises the state machine version. That cannot be undone. A hold stays, at the new version.
+     *
+     * @param version the new version, or -1 for the highest one that all members know.
+     * @return as {@link #holdRulesVersion}; INVALID if a member is absent or does not know the version, or if a higher
+     *         version is in force.
+     */
+    public AdminAnswer raiseRulesVersion(final int version, final Duration timeout)
+    {
+        return operator.askLeader(AdminOperation.RAISE_RULES_VERSION, version, "", nanos(timeout));
+    }
+
+    /** Ends the hold of {@link #holdRulesVersion}. The version rises as soon as all members know a higher one. */
+    public AdminAnswer releaseRulesVersion(final Duration timeout)
+    {
+        return operator.askLeader(AdminOperation.RELEASE_RULES_VERSION, 0, "", nanos(timeout));
+    }
+
+    /**
      * The names of senders, in their order, as the leader reports them.
      *
      * @throws ClientTimeoutException   if no leader answers in time.

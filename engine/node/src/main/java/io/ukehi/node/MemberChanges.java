@@ -259,12 +259,18 @@ final class MemberChanges
         }
         if (nowNs - waitingUntilNs >= 0)
         {
-            end(AdminCode.IN_PROGRESS, Refusal.STORAGE_FULL.is(result) ? "the leader's disk is full" :
-                0 == raft.commitIndex() ? "the cluster waits for all its members to begin: try again" :
-                "the leader has not committed an earlier change yet: try again");
+            end(AdminCode.IN_PROGRESS, delayOf(raft, result));
             return 1;
         }
         return 0;
+    }
+
+    /** Tells an operator why the leader could not append a configuration in time. */
+    static String delayOf(final Raft raft, final long refusal)
+    {
+        return Refusal.STORAGE_FULL.is(refusal) ? "the leader's disk is full" :
+            0 == raft.commitIndex() ? "the cluster waits for all its members to begin: try again" :
+            "the leader has not committed an earlier change yet: try again";
     }
 
     /** See {@link io.ukehi.internal.raft.RaftEvents#onReconfigured}. */

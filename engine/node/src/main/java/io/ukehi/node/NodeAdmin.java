@@ -37,6 +37,7 @@ final class NodeAdmin
     private final Raft raft;
     private final MemberLinks links;
     private final MemberChanges changes;
+    private final VersionChanges versions;
     private final NodeEvents events;
     private final NanoClock clock;
     private final LearnerDelay learners = new LearnerDelay();
@@ -58,6 +59,7 @@ final class NodeAdmin
         this.raft = replica.raft();
         this.links = links;
         this.changes = new MemberChanges(nodeId, replica, timeoutNs);
+        this.versions = new VersionChanges(raft, timeoutNs);
         this.events = events;
         this.clock = clock;
     }
@@ -66,9 +68,9 @@ final class NodeAdmin
      * Carries out a request.
      *
      * @param operation requested operation.
-     * @param targetId  id of the affected member, if any.
+     * @param targetId  id of the affected member, or the state machine version, if any.
      * @param member    the new node as {@code ID=HOST:PEERPORT:CLIENTPORT}, if any.
-     * @param answer    called once: now, or when a change of the members has ended.
+     * @param answer    called once: now, or when a change of the configuration has ended.
      */
     public void ask(final AdminOperation operation, final int targetId, final String member, final Answer answer)
     {
@@ -92,6 +94,9 @@ final class NodeAdmin
             case TRANSFER_LEADERSHIP -> answer.onEnded(transferTo(targetId));
             case ADD_MEMBER, ADD_LEARNER, REMOVE_MEMBER, REPLACE_MEMBER, PROMOTE_MEMBER ->
                 changes.change(operation, targetId, member, clock.nanoTime(), answer);
+            case HOLD_RULES_VERSION -> versions.change(raft.rules()::hold, clock.nanoTime(), answer);
+            case RAISE_RULES_VERSION -> versions.change(() -> raft.rules().raise(targetId), clock.nanoTime(), answer);
+            case RELEASE_RULES_VERSION -> versions.change(raft.rules()::release, clock.nanoTime(), answer);
             case LIST_MEMBERS -> answer.onEnded(AdminCode.DONE, changes.describe());
             // ClientService lists the senders.
             case LIST_SENDERS, NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);
@@ -138,7 +143,7 @@ final class NodeAdmin
             }
         }
         learnerDelayNs = learners.update(learnedIndex, lastIndex, nowNs);
-        return changes.doWork(nowNs) + links.doWork(raft, nowNs);
+        return changes.doWork(nowNs) + versions.doWork(nowNs) + links.doWork(raft, nowNs);
     }
 
     /** See {@link LearnerDelay}. 0 if this member does not lead. */
@@ -166,5 +171,6 @@ final class NodeAdmin
     public void close()
     {
         changes.close();
+        versions.close();
     }
 }

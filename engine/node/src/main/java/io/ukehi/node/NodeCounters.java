@@ -151,7 +151,15 @@ public final class NodeCounters implements AutoCloseable
         /** Names of senders. */
         SENDER_COUNT,
         /** Longest time in seconds for which a sender's name has had no session, up to the last applied entry. */
-        SENDER_IDLE_SECONDS;
+        SENDER_IDLE_SECONDS,
+        /** State machine version in force at the commit index; -1 while the member knows of no committed entry. */
+        RULES_VERSION,
+        /** 1 while an operator holds the state machine version, otherwise 0. */
+        RULES_VERSION_HELD,
+        /** Lowest state machine version that this member's program runs. */
+        LOWEST_RULES_VERSION,
+        /** Highest state machine version that this member's program runs. */
+        HIGHEST_RULES_VERSION;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -178,6 +186,9 @@ public final class NodeCounters implements AutoCloseable
         set(Kind.LEADER_ID, -1);
         set(Kind.STATE_SIZE, -1);
         set(Kind.STATE_LIMIT, -1);
+        set(Kind.RULES_VERSION, -1);
+        set(Kind.LOWEST_RULES_VERSION, -1);
+        set(Kind.HIGHEST_RULES_VERSION, -1);
     }
 
     /** Publishes the values in the media driver's counters file. */
@@ -309,11 +320,28 @@ public final class NodeCounters implements AutoCloseable
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
             case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->
                 addOfKeysAndSenders(kind, value, to);
+            case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->
+                addOfVersions(kind, value, to);
             case ERROR_COUNT, DROP_COUNT, REFUSED_CLIENT_COUNT, SILENT_CLIENT_COUNT, SLOW_CLIENT_COUNT,
                 HALF_OPEN_CLIENT_COUNT, SNAPSHOT_RECEIVED_PERCENT, SNAPSHOT_SENT_PERCENT, SNAPSHOT_LOADED_PERCENT ->
             {
                 // Added with labels, one for each reason.
             }
+        }
+    }
+
+    private static void addOfVersions(final Kind kind, final long value, final Metrics to)
+    {
+        switch (kind)
+        {
+            case RULES_VERSION -> to.gauge(
+                "ukehi_rules_version", "State machine version in force; -1 if unknown", value);
+            case RULES_VERSION_HELD -> to.gauge(
+                "ukehi_rules_version_held", "1 while an operator holds the state machine version", value);
+            case LOWEST_RULES_VERSION -> to.gauge(
+                "ukehi_rules_version_lowest", "Lowest state machine version that the program runs", value);
+            default -> to.gauge(
+                "ukehi_rules_version_highest", "Highest state machine version that the program runs", value);
         }
     }
 

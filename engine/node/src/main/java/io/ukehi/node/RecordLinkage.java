@@ -20,7 +20,7 @@ final class RecordLinkage
 
     static void link()
     {
-        compare(() -> Configuration.of(new int[]{1}, new int[0], Map.of(1, "host")));
+        compare(() -> Configuration.of(new int[]{1}, new int[0], Map.of(1, "host")).withRulesVersion(1));
         compare(() -> new KeyTerms(1, 1));
         compare(() -> new PeerEndpoint(1, "host", 1));
         compare(() -> new Membership(List.of(new MemberAddress(1, "host", 1, 2)), List.of()));

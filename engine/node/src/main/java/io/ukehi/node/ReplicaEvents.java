@@ -5,7 +5,9 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.aeron.NodeDriver;
 import io.ukehi.internal.client.Codes;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.consensus.RulesControl;
 import io.ukehi.internal.events.ErrorLog;
+import io.ukehi.internal.events.VersionText;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.ReconfigurationOutcome;
@@ -80,6 +82,23 @@ final class ReplicaEvents extends ClientReplies
         hasKnownLeader |= RaftListener.NO_LEADER != leaderId;
         showRole(term, leaderId);
         super.onRoleChange(newRole, term, leaderId);
+    }
+
+    /** Called in every cycle. Reports the state machine version at the start, and when it or its hold changes. */
+    void showVersions()
+    {
+        final RulesControl rules = replica().raft().rules();
+        final int held = rules.isHeld() ? 1 : 0;
+        if (rules.inForce() != counters.get(NodeCounters.Kind.RULES_VERSION) ||
+            held != counters.get(NodeCounters.Kind.RULES_VERSION_HELD) ||
+            rules.highest() != counters.get(NodeCounters.Kind.HIGHEST_RULES_VERSION))
+        {
+            counters.set(NodeCounters.Kind.LOWEST_RULES_VERSION, rules.lowest());
+            counters.set(NodeCounters.Kind.HIGHEST_RULES_VERSION, rules.highest());
+            counters.set(NodeCounters.Kind.RULES_VERSION_HELD, held);
+            counters.set(NodeCounters.Kind.RULES_VERSION, rules.inForce());
+            events.info(VersionText.ofMember(rules.inForce(), rules.isHeld(), rules.lowest(), rules.highest()));
+        }
     }
 
     private void showRole(final long term, final int leaderId)

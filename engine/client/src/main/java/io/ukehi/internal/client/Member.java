@@ -52,6 +52,8 @@ public final class Member implements AutoCloseable
     public boolean isOpen;
     /** Longest command that it accepts, in bytes. */
     public int maxCommandLength;
+    /** Version of the client protocol in its latest answer to a Connect. */
+    public int protocol;
     /** Whether it says that its cluster takes request keys and named senders. */
     public Availability keysAndNames = Availability.PENDING;
 

@@ -232,7 +232,9 @@ public final class ResponseAdapter
             case CloseDecoder.TEMPLATE_ID -> CloseDecoder.BLOCK_LENGTH;
             case StatusReplyDecoder.TEMPLATE_ID -> version < StatusReplyDecoder.identitySinceVersion() ?
                 StatusReplyDecoder.identityEncodingOffset() : version < StatusReplyDecoder.stateSizeSinceVersion() ?
-                StatusReplyDecoder.stateSizeEncodingOffset() : StatusReplyDecoder.BLOCK_LENGTH;
+                StatusReplyDecoder.stateSizeEncodingOffset() :
+                version < StatusReplyDecoder.rulesVersionSinceVersion() ?
+                StatusReplyDecoder.rulesVersionEncodingOffset() : StatusReplyDecoder.BLOCK_LENGTH;
             default -> Envelope.UNKNOWN;
         };
     }

@@ -18,8 +18,8 @@ import java.util.function.ToLongFunction;
  * <b>The number of pending timers</b>, <b>the bytes of kept replies</b> and <b>the bytes of request keys</b> have
  * limits by the same rule, which also decides the keys' retention.
  * <p>
- * <b>The state machine version</b> is the highest one that all members know. It never falls, because the
- * state may depend on it.
+ * <b>The state machine version</b> is the highest one that all members know, unless an operator holds it
+ * ({@link RulesControl}). It never falls, because the state may depend on it.
  */
 final class ClusterLimits
 {
@@ -89,7 +89,7 @@ final class ClusterLimits
     {
         final KeyTerms inForce = current.keys();
         final boolean mustWait = !inForce.areSet() && Arrays.stream(current.members())
-            .anyMatch(id -> id != config.nodeId && !peers.isPresent(peers.of(id), nowNs));
+            .anyMatch(id -> id != config.nodeId && !peers.isAsIntroduced(peers.of(id), nowNs));
         final KeyTerms next = new KeyTerms(
             limit(current, inForce.limit(), config.keys.limit(), peer -> peer.keyCapacity),
             limit(current, inForce.retentionNs(), config.keys.retentionNs(), peer -> peer.keyRetentionNs));
@@ -114,10 +114,37 @@ final class ClusterLimits
     }
 
     /**
-     * The state machine version that the leader writes. It rises only while all members are present, so that an
+     * The state machine version of a new cluster: the highest one that all members know which have been heard. No
+     * earlier program has run, so a silent member is no reason to begin at 0. If the programs have no version in
+     * common, the newer one decides: an older one can be upgraded, but the newer one could never replay the log.
+     */
+    int firstRulesVersion(final Configuration founders)
+    {
+        int highest = config.rulesVersion;
+        int lowest = config.lowestRulesVersion;
+        for (final int id : founders.members())
+        {
+            final Peer peer = peers.of(id);
+            if (id != config.nodeId && peer.isIntroduced)
+            {
+                highest = Math.min(highest, peer.rulesVersion);
+                lowest = Math.max(lowest, peer.lowestRulesVersion);
+            }
+        }
+        return Math.max(founders.rulesVersion(), Math.max(highest, lowest));
+    }
+
+    /** The state machine version that the leader writes by itself. */
+    int rulesVersion(final Configuration current, final long nowNs)
+    {
+        return current.isRulesHeld() ? current.rulesVersion() : commonRulesVersion(current, nowNs);
+    }
+
+    /**
+     * The highest state machine version that may be in force. It rises only while all members are present, so that an
      * operator who has stopped a member can still start it with the earlier program.
      */
-    int rulesVersion(final Configuration current, final long nowNs)
+    int commonRulesVersion(final Configuration current, final long nowNs)
     {
         int least = config.rulesVersion;
         for (final int id : current.members())
@@ -125,7 +152,7 @@ final class ClusterLimits
             final Peer peer = peers.of(id);
             if (id != config.nodeId)
             {
-                least = peer.isIntroduced && peers.isPresent(peer, nowNs) ? Math.min(least, peer.rulesVersion) : 0;
+                least = peers.isAsIntroduced(peer, nowNs) ? Math.min(least, peer.rulesVersion) : 0;
             }
         }
         return Math.max(least, current.rulesVersion());

@@ -48,7 +48,8 @@ final class ConfigurationChange
         final Configuration current = state.membership.current();
         final boolean isForAll = !state.clusterVersion.hasMemberWithoutIdentity();
         return 0 == state.config.newIdentity || !isForAll ? appender.appendNothing() :
-            append(agreed(named(current).withIdentity(state.config.newIdentity)));
+            append(agreed(named(current).withIdentity(state.config.newIdentity)
+                .withRulesVersion(state.clusterLimits.firstRulesVersion(current))));
     }
 
     /** Returns the index of the entry that begins the change, or of the one in force, or why there is none. */
@@ -76,7 +77,25 @@ final class ConfigurationChange
         return append(isSameQuorum ? target : current.joinedWith(target));
     }
 
-    private long append(final Configuration configuration)
+    /** Whether the leader may append a configuration now. */
+    boolean isReady()
+    {
+        return state.isSettled() && !state.membership.current().isJoint() && !appender.isHoldingBack();
+    }
+
+    /**
+     * Whether the leader is about to raise the state machine version. Commands wait for that entry. Otherwise the first
+     * ones after a restart of all members would run under a version that no program needs any more.
+     */
+    boolean isRaiseDue()
+    {
+        final Configuration current = state.membership.current();
+        return isNews && state.config.rulesVersion > current.rulesVersion() &&
+            state.clusterLimits.rulesVersion(current, state.nowNs()) > current.rulesVersion();
+    }
+
+    /** Appends a configuration, which is in force at once. Returns its index, or a {@link Refusal}. */
+    long append(final Configuration configuration)
     {
         final int length = configuration.encodedLength();
         if (payload.capacity() < length)

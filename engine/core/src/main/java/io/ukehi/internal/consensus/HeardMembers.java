@@ -27,6 +27,6 @@ final class HeardMembers implements ClusterVersion.Members
     @Override
     public boolean isPresent(final int id)
     {
-        return id == state.nodeId || state.peers.of(id).isIntroduced && state.isPresent(state.peers.of(id));
+        return id == state.nodeId || state.peers.isAsIntroduced(state.peers.of(id), state.nowNs());
     }
 }

@@ -82,4 +82,10 @@ final class Peer
     {
         return 0 != toldRunId && toldRunId != runId;
     }
+
+    /** Whether another run has appeared, and the accepted one has not answered since. */
+    boolean isRestarting()
+    {
+        return 0 != otherRunId && !isFirstAlive;
+    }
 }

@@ -69,4 +69,13 @@ final class Peers
     {
         return peer.isHeard && nowNs - peer.heardNs <= silenceNs;
     }
+
+    /**
+     * Whether a member is present, and its last introduction still describes it. If another run waits to be accepted,
+     * an operator may have gone back to an earlier program.
+     */
+    boolean isAsIntroduced(final Peer peer, final long nowNs)
+    {
+        return peer.isIntroduced && isPresent(peer, nowNs) && !peer.isRestarting();
+    }
 }

@@ -44,6 +44,7 @@ public final class Raft implements PeerHandler
     private final RunIds runIds;
     private final Introductions introductions;
     private final Bootstrap bootstrap;
+    private final RulesControl rules;
     private final Repair repair;
     private final SnapshotDigests digests;
     private boolean isStarted;
@@ -70,6 +71,7 @@ public final class Raft implements PeerHandler
         this.introductions = new Introductions(state, runIds, doubt);
         this.reads = new ReadIndex(state, listener);
         this.leadership = new Leadership(state, tokens, doubt, reads);
+        this.rules = new RulesControl(state, leadership.changes, tokens, bootstrap);
         this.election = new Election(state, leadership, doubt);
         this.follower = new Follower(state, doubt, tokens);
         this.repair = new Repair(state);
@@ -231,6 +233,10 @@ public final class Raft implements PeerHandler
         if (0 == tokens.remaining() || leadership.appender.isHoldingBack())
         {
             bootstrap.want();
+            return Refusal.BACK_PRESSURED.code;
+        }
+        if (leadership.changes.isRaiseDue())
+        {
             return Refusal.BACK_PRESSURED.code;
         }
         return leadership.appender.append(type, payload, offset, length);
@@ -548,6 +554,12 @@ public final class Raft implements PeerHandler
     public boolean hasMemberWithoutKeys()
     {
         return state.clusterVersion.hasMemberWithoutKeys() || !state.config.keys.areSet();
+    }
+
+    /** The state machine version, for operators. */
+    public RulesControl rules()
+    {
+        return rules;
     }
 
     /** What the members have said of their releases. */

@@ -321,6 +321,10 @@ public final class ClientService implements ClientHandler
             .snapshotLoadedPercent(replica.snapshotLoadedPercent())
             .stateSize(replica.stateSize())
             .stateLimit(replica.stateLimit())
+            .rulesVersion(raft.rules().inForce())
+            .lowestRulesVersion(raft.rules().lowest())
+            .highestRulesVersion(raft.rules().highest())
+            .rulesVersionHeld((short)(raft.rules().isHeld() ? 1 : 0))
             .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

@@ -82,6 +82,13 @@ function state(kind, text) {
   document.title = kind === 'good' ? 'Ukehi' : `! ${text}`;
 }
 
+/** The state machine version in force, and below it those of the program. Members of 0.4.0 and before do not say. */
+function versionCell(now) {
+  const cell = element('td', now && now.rulesVersion >= 0 ? `${now.rulesVersion}${now.rulesVersionHeld ? ', held' : ''}` : '–');
+  if (now && now.highestRulesVersion >= 0) cell.append(element('div', `runs ${now.lowestRulesVersion} to ${now.highestRulesVersion}`, 'soft'));
+  return cell;
+}
+
 function showMembers(members, committed, selfId) {
   $('members').replaceChildren(...members.map(member => {
     const row = element('tr');
@@ -100,7 +107,8 @@ function showMembers(members, committed, selfId) {
     const number = value => element('td', value === undefined || value === null ? '–' : format.format(value), 'number');
     const notes = element('td');
     notes.append(...member.notes.map(([kind, text]) => element('div', text, kind)));
-    row.append(name, role, number(applied), number(now ? behind(now, committed) : applied && committed - applied),
+    row.append(name, role, versionCell(now),
+      number(applied), number(now ? behind(now, committed) : applied && committed - applied),
       number(now && now.snapshotIndex), number(now && now.sessionCount), number(now && now.errorCount), notes);
     return row;
   }));

@@ -3,6 +3,7 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
+import io.ukehi.client.MemberVersions;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.cli.common.ClusterOptions;
 import io.ukehi.internal.cli.common.LocalMember;
@@ -137,6 +138,7 @@ final class HttpStatus
     static Map<String, Object> object(final MemberStatus member)
     {
         final MemberSnapshots snapshots = member.snapshots();
+        final MemberVersions versions = member.versions();
         return Output.object(
             "memberId", member.nodeId(), "clusterIdentity", Output.hex(member.identity()),
             "role", roleOf(member), "term", member.term(),
@@ -148,7 +150,9 @@ final class HttpStatus
             "snapshotSentPercent", snapshots.sentPercent(), "snapshotReceivedPercent", snapshots.receivedPercent(),
             "snapshotTakenBytes", snapshots.takenBytes(), "snapshotLoadedPercent", snapshots.loadedPercent(),
             "stateDigest", Output.hex(member.stateDigest()), "stateSize", member.stateSize(),
-            "stateLimit", member.stateLimit());
+            "stateLimit", member.stateLimit(), "rulesVersion", versions.inForce(),
+            "rulesVersionHeld", versions.isHeld() ? 1 : 0, "lowestRulesVersion", versions.lowest(),
+            "highestRulesVersion", versions.highest());
     }
 
     /** The member's state as it is printed: the word of the protocol, also for a state of a later version. */
@@ -190,7 +194,10 @@ final class HttpStatus
                     number("snapshotIndex"), number("snapshotTakenBytes"), (int)number("snapshotSentPercent"),
                     (int)number("snapshotReceivedPercent"), (int)number("snapshotLoadedPercent")),
                 (int)number("sessionCount"), hex("clusterIdentity"), values.optLong("stateSize", -1),
-                values.optLong("stateLimit", -1), 0);
+                values.optLong("stateLimit", -1), 0,
+                new MemberVersions(
+                    values.optInt("rulesVersion", -1), 1 == values.optInt("rulesVersionHeld"),
+                    values.optInt("lowestRulesVersion", -1), values.optInt("highestRulesVersion", -1)));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.internal.events.EventLine;
+import io.ukehi.internal.events.VersionText;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeCounters;
 import io.ukehi.node.NodeListener;
@@ -26,6 +27,7 @@ final class RoleReporter implements NodeListener
     /** Null while the node recovers. */
     private RoleChange present;
     private RoleChange printed;
+    private String printedVersions;
     private long progressNs = System.nanoTime();
     private long leaderlessNs = progressNs;
     private long warningNs = FIRST_WARNING_NS;
@@ -79,11 +81,12 @@ final class RoleReporter implements NodeListener
         }
     }
 
-    /** Prints what no event says: that the recovery or the wait for a leader takes long. */
+    /** Prints what no event says: the version, and that the recovery or the wait for a leader takes long. */
     synchronized void reportDelay(final UkehiNode node)
     {
         final long nowNs = System.nanoTime();
         printLeader();
+        printVersions(node);
         if (null == present)
         {
             if (nowNs - progressNs > PROGRESS_INTERVAL_NS && MemberState.RECOVERING == node.state())
@@ -99,6 +102,19 @@ final class RoleReporter implements NodeListener
             warningNs *= 4;
             // The next leader is printed even if it is the same as before.
             printed = null;
+        }
+    }
+
+    private void printVersions(final UkehiNode node)
+    {
+        final long inForce = node.counter(NodeCounters.Kind.RULES_VERSION);
+        final String text = VersionText.ofMember(inForce, 0 != node.counter(NodeCounters.Kind.RULES_VERSION_HELD),
+            node.counter(NodeCounters.Kind.LOWEST_RULES_VERSION),
+            node.counter(NodeCounters.Kind.HIGHEST_RULES_VERSION));
+        if (null != name && inForce >= 0 && !text.equals(printedVersions))
+        {
+            printedVersions = text;
+            print(EventLine.Level.INFO, text);
         }
     }
 

@@ -72,6 +72,7 @@ final class RootCommand
         COMMANDS.put("snapshot", SnapshotCommand.class);
         COMMANDS.put("members", MembersCommand.class);
         COMMANDS.put("senders", SendersCommand.class);
+        COMMANDS.put("rules-version", RulesVersionCommand.class);
         COMMANDS.put("put", PutCommand.class);
         COMMANDS.put("get", GetCommand.class);
         COMMANDS.put("cas", CasCommand.class);

@@ -4,8 +4,10 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
+import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
+import io.ukehi.internal.events.VersionText;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -98,6 +100,7 @@ final class StatusCommand extends ClusterCommand
         printClusters(status.clusters());
         status.members().stream().filter(member -> member.stateSize() >= 0)
             .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
+        printVersions(status.members());
         for (final MemberStatus member : status.members())
         {
             if (0 != member.doubtfulTo())
@@ -139,6 +142,31 @@ final class StatusCommand extends ClusterCommand
             (member.stateLimit() < 0 ? "" : " of " + Math.round(member.stateLimit() / MIB) + " MiB (" + percent +
             " %)" + (percent < NEARLY_FULL_PERCENT ? "" :
             ": it refuses writes when it is full. Delete keys, or give all members more memory")));
+    }
+
+    /** Members get lines of their own only while their programs differ. */
+    private static void printVersions(final List<MemberStatus> members)
+    {
+        final MemberVersions newest = members.stream().filter(member -> member.versions().highest() >= 0)
+            .max(Comparator.comparingLong(MemberStatus::commitIndex)).map(MemberStatus::versions).orElse(null);
+        if (null == newest)
+        {
+            return;
+        }
+        final String inForce = VersionText.inForce(newest.inForce(), newest.isHeld());
+        if (members.stream().allMatch(member -> programOf(member.versions()).equals(programOf(newest))))
+        {
+            System.out.println(inForce + "; each member above " + programOf(newest));
+            return;
+        }
+        System.out.println(inForce);
+        members.forEach(member -> System.out.printf("%6d  %s%n", member.nodeId(), programOf(member.versions())));
+    }
+
+    private static String programOf(final MemberVersions versions)
+    {
+        return versions.highest() < 0 ? "runs Ukehi 0.4.0 or before, which does not report its versions" :
+            "runs " + VersionText.range(versions.lowest(), versions.highest());
     }
 
     private static void printSnapshots(final MemberStatus member)

@@ -1,0 +1,120 @@
+package io.ukehi.internal.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.internal.os.FreePorts;
+import io.ukehi.kv.KvStateMachine;
+import io.ukehi.node.NodeContext;
+import io.ukehi.node.UkehiGroups;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ukehi rules-version} and what operators see of it, on one member with two groups. */
+@Tag("aeron")
+@Timeout(60)
+@Tag("long")
+class RulesVersionCommandTest
+{
+    private final int[] ports = FreePorts.pick(2);
+    private String printed;
+
+    @TempDir
+    private Path directory;
+
+    private UkehiGroups launch(final int version)
+    {
+        return UkehiGroups.launch(group -> new NodeContext()
+            .memberId(1)
+            .members("1=localhost:" + ports[0] + ":" + ports[1])
+            .groups(2)
+            .dataDirectoryName(directory.toString())
+            .segmentLength(2 * 1024 * 1024)
+            .httpEndpoint("localhost")
+            .stateMachine(new ForwardingStateMachine(new KvStateMachine())
+            {
+                @Override
+                public int rulesVersion()
+                {
+                    return version;
+                }
+            }));
+    }
+
+    private int run(final String... words)
+    {
+        final List<String> args = new ArrayList<>(List.of(words));
+        args.addAll(List.of("-e", "1=localhost:" + ports[1], "--timeout", "20"));
+        final PrintStream console = System.out;
+        final PrintStream errors = System.err;
+        final ByteArrayOutputStream output = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+        System.setErr(System.out);
+        try
+        {
+            return RootCommand.run(args.toArray(new String[0]));
+        }
+        finally
+        {
+            System.setOut(console);
+            System.setErr(errors);
+            printed = output.toString(StandardCharsets.UTF_8);
+        }
+    }
+
+    private void expect(final int exitCode, final String part, final String command)
+    {
+        assertEquals(exitCode, run(command.split(" ")), printed);
+        assertTrue(printed.contains(part), printed);
+    }
+
+    private void expectOverHttp(final String part, final String path) throws Exception
+    {
+        final String answer = StatusRequest.send("localhost", ports[1], path, TimeUnit.SECONDS.toNanos(20));
+        assertTrue(answer.contains(part), answer);
+    }
+
+    @Test
+    void shouldHoldRaiseAndReleaseTheVersionOfEachGroup() throws Exception
+    {
+        UkehiGroups groups = launch(1);
+        try
+        {
+            expect(0, "group 1: state machine version 1 is in force, and is held", "rules-version hold");
+            groups.close();
+            groups = launch(4);
+            expect(1, "member 1 knows only versions up to 4", "rules-version raise 5");
+            expect(0, "version 1 is in force, and is held; each member above runs versions 0 to 4", "status");
+            expect(0, "version 2 is in force, and is held", "rules-version raise 2 --group 0");
+            expect(1, "group 1: state machine version 1 is in force", "rules-version raise 1");
+            expect(0, "\"rulesVersion\":2,\"rulesVersionHeld\":1,\"lowestRulesVersion\":0,\"highestRulesVersion\":4",
+                "status --output json");
+            expectOverHttp("ukehi_rules_version{group=\"0\"} 2", "/metrics");
+            expectOverHttp("version 2 is in force, and is held; this program runs versions 0 to 4", "/overview");
+            expect(0, "version 4 is in force, and is held", "rules-version raise --group 0");
+            expect(0, "group 1: state machine version 4 is in force, and rises automatically", "rules-version auto");
+        }
+        finally
+        {
+            groups.close();
+        }
+    }
+
+    @Test
+    void shouldRefuseAVersionThatItWouldIgnore()
+    {
+        expect(2, "takes a VERSION", "rules-version hold 3");
+        expect(2, "takes a VERSION", "rules-version raise -1");
+    }
+}
