@@ -1,24 +1,22 @@
 package io.ukehi.internal.statemachine;
 
-import io.ukehi.codecs.client.SenderCode;
-
 /** How a request to take or to remove a sender's name ends. */
 public enum ClaimResult
 {
-    OK(SenderCode.OK),
+    OK(0),
     /** Another holder than the expected one has the name. For a removal: the holder still has a session. */
-    HELD(SenderCode.HELD),
-    NO_SUCH_NAME(SenderCode.NO_SUCH_NAME),
+    HELD(1),
+    NO_SUCH_NAME(2),
     /** The name belongs to another certificate's name. For a removal: the session lacks the role admin. */
-    FORBIDDEN(SenderCode.FORBIDDEN),
-    TOO_MANY(SenderCode.TOO_MANY),
+    FORBIDDEN(3),
+    TOO_MANY(4),
     /** The client's session holds no name any more, or never did. */
-    SESSION_ENDED(SenderCode.SESSION_ENDED);
+    SESSION_ENDED(5);
 
-    /** What clients receive, and what sessions keep as the reply to a removal. */
-    public final SenderCode code;
+    /** The value of the protocol's SenderCode. Sessions keep it as the reply to a removal. */
+    public final int code;
 
-    ClaimResult(final SenderCode code)
+    ClaimResult(final int code)
     {
         this.code = code;
     }

@@ -339,7 +339,7 @@ final class SessionApplier
             cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, cursor.payloadLength() - CommandLayout.BLOCK_LENGTH);
         final ClaimResult result = sessions.senders().remove(name, session.owner);
         final int offset = session.keep(Verdict.APPLIED, cursor.index(), cursor.token(), 0, Byte.BYTES);
-        session.replies.buffer().putByte(offset, (byte)result.code.value());
+        session.replies.buffer().putByte(offset, (byte)result.code);
         return false;
     }
 

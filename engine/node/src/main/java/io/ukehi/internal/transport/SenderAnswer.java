@@ -13,7 +13,7 @@ public record SenderAnswer(
     /** @param sender with the requested name; null if there is none. */
     public static SenderAnswer of(final ClaimResult result, final SenderState sender, final long index)
     {
-        final SenderCode code = result.code;
+        final SenderCode code = SenderCode.get((short)result.code);
         if (null == sender || ClaimResult.FORBIDDEN == result)
         {
             return new SenderAnswer(code, index, 0, null == sender ? "" : sender.holder(), 0, 0, 0, 0, 0, 0);
