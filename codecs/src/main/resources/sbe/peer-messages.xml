@@ -296,4 +296,34 @@
         <field name="keyRetentionNs" id="37" type="int64" sinceVersion="4" description="How long the sender wants request keys to be kept, in nanoseconds; 0 if it does not say"/>
         <field name="lowestRulesVersion" id="38" type="int32" sinceVersion="5" description="Lowest state machine version that the sender runs, from 0 to rulesVersion"/>
     </sbe:message>
+
+    <sbe:message name="CheckReport" id="16" sinceVersion="5" description="A member tells the others about its state. The 176 bytes of its digests at the last check follow the block, and then the failure at which it waits, if any. Both have the layout of their log entries">
+        <field name="checksum" id="1" type="Checksum" description="Covers the whole message"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="fromId" id="4" type="NodeId"/>
+        <field name="toId" id="5" type="NodeId"/>
+        <field name="term" id="6" type="Term" description="The sender's term"/>
+        <field name="commitIndex" id="7" type="Index" description="The sender has followed each failure that the log records up to this index"/>
+        <field name="wantedIndex" id="8" type="Index" description="The sender waits for the result of a check at this index or a later one"/>
+        <field name="length" id="9" type="int32" description="Bytes that follow the block"/>
+        <field name="reserved" id="10" type="int32" description="Zero"/>
+        <field name="identity" id="100" type="Identity"/>
+        <field name="senderRunId" id="101" type="RunId"/>
+    </sbe:message>
+
+    <sbe:message name="DigestTrail" id="17" sinceVersion="5" description="Two members search for the entry at which their states have parted. 129 digests of 4 bytes follow the block, for evenly spaced indexes">
+        <field name="checksum" id="1" type="Checksum" description="Covers the whole message"/>
+        <field name="groupId" id="2" type="GroupId"/>
+        <field name="clusterId" id="3" type="ClusterId"/>
+        <field name="fromId" id="4" type="NodeId"/>
+        <field name="toId" id="5" type="NodeId"/>
+        <field name="term" id="6" type="Term" description="The sender's term"/>
+        <field name="fromIndex" id="7" type="Index" description="Index of the first digest"/>
+        <field name="toIndex" id="8" type="Index" description="Index of the last digest"/>
+        <field name="length" id="9" type="int32" description="Bytes that follow the block"/>
+        <field name="reserved" id="10" type="int32" description="Zero"/>
+        <field name="identity" id="100" type="Identity"/>
+        <field name="senderRunId" id="101" type="RunId"/>
+    </sbe:message>
 </sbe:messageSchema>

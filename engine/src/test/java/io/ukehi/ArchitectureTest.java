@@ -60,13 +60,13 @@ class ArchitectureTest
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
         "internal.replica", "internal.http", "internal.cli", "internal.client", "internal.security", "internal.service",
         "internal.tcp", "internal.connection", "internal.events", "internal.thread", "internal.shm",
-        "internal.inspect", "metrics", "typed");
+        "internal.inspect", "internal.checks", "metrics", "typed");
 
     /** Without threads, locks and randomness of their own. */
     private static final List<String> RULES_AND_STATE = List.of(
         "fencing", "kv", "table", "internal.table", "internal.storage", "internal.segment", "internal.log",
         "internal.snapshot", "internal.raft", "internal.consensus", "internal.statemachine", "internal.transport",
-        "internal.replica", "internal.service", "internal.connection", "internal.bounded");
+        "internal.replica", "internal.service", "internal.connection", "internal.bounded", "internal.checks");
 
     /** Where threads are made, wait, are looked at or hand over work. */
     private static final String[] THREADED = {
@@ -97,9 +97,10 @@ class ArchitectureTest
         "internal.raft,         'raft', 'agrona'",
         "internal.consensus,    'fencing raft internal.raft', 'agrona'",
         "internal.statemachine, 'once raft statemachine internal.raft codecs.entry', 'agrona'",
+        "internal.checks,       'raft statemachine internal.raft internal.consensus internal.statemachine', 'agrona'",
         "internal.replica,      'fencing log raft statemachine internal.storage internal.log internal.snapshot " +
-            "internal.raft internal.consensus internal.statemachine internal.timing codecs.client codecs.entry', " +
-            "'agrona'",
+            "internal.raft internal.consensus internal.statemachine internal.checks internal.timing codecs.client " +
+            "codecs.entry', 'agrona'",
         "testkit,               'fencing log once raft statemachine internal codecs', 'agrona'",
         "internal.events,       '', 'agrona'",
         "internal.thread,       '', 'agrona'",

@@ -136,7 +136,7 @@ final class CheckedSender implements PeerSender
                 offerIndex = message.index;
                 node.world().latecomers().onAnswered(node, offerIndex);
             }
-            case SNAPSHOT_DIGEST ->
+            case SNAPSHOT_DIGEST, CHECK_REPORT, DIGEST_TRAIL ->
             {
             }
         }

@@ -161,6 +161,24 @@ public abstract class ForwardingStateMachine implements StateMachine
     }
 
     @Override
+    public void tableDigests(final TableDigests digests)
+    {
+        delegate.tableDigests(digests);
+    }
+
+    @Override
+    public boolean undoCallback()
+    {
+        return delegate.undoCallback();
+    }
+
+    @Override
+    public void onSkipped(final Callback callback, final long id)
+    {
+        delegate.onSkipped(callback, id);
+    }
+
+    @Override
     public void onStop()
     {
         delegate.onStop();

@@ -284,10 +284,47 @@ public interface StateMachine
     /**
      * A hash of the state, which is equal for equal states and very likely different otherwise. 0 means that there is
      * no digest.
+     * <p>
+     * Members compare it about once a second, and the log records it, so that each replay is compared too. It must
+     * therefore be the same in every JVM, and in every build for the same state machine version. If it takes longer
+     * than a millisecond, the members ask less often.
      */
     default long stateDigest()
     {
         return 0;
+    }
+
+    /**
+     * Gives the digest of each table, so that the message about a difference can name the table. If a state machine
+     * gives any, the node also asks for {@link #stateDigest()} after each entry, to name the command. So both must take
+     * constant time. A {@code TableMachine} implements this method.
+     */
+    default void tableDigests(final TableDigests digests)
+    {
+    }
+
+    /**
+     * Called after a {@link Callback} has thrown a {@link RuntimeException}. If the state machine undoes all that the
+     * callback has done, only that command or event fails, and {@link #onSkipped} follows. The {@link Services} cannot
+     * undo anything, so the callback must not have used them yet. A {@code TableMachine} implements this method.
+     *
+     * @return whether the state is as before the callback. If not, which is the default, the node stops.
+     */
+    default boolean undoCallback()
+    {
+        return false;
+    }
+
+    /**
+     * Called in place of a callback that has failed, here or when the entry was first applied, or that an operator has
+     * passed over. The event has still happened: the timer is no longer pending, or the session has begun or ended.
+     * The call comes between the same commands on every replica, and may use the {@link Services}. An exception stops
+     * the node.
+     *
+     * @param id the index of the command, the id of the timer or the session, or the term.
+     */
+    default void onSkipped(final Callback callback, final long id)
+    {
     }
 
     /** Called once, after all other calls. */

@@ -7,6 +7,9 @@ import java.util.stream.Stream;
  * The state machine threw an exception. It may have applied a part of the command, so the replica can neither continue
  * nor try again: the node stops, and a restart rebuilds the state from the log. If the cause is the state machine and
  * not this node's memory, every replica stops at the same command; the index identifies it.
+ * <p>
+ * If the state machine has {@linkplain StateMachine#undoCallback undone} the command, the node goes on, and only its
+ * error handler gets this exception.
  */
 public final class StateMachineException extends RuntimeException
 {
@@ -19,11 +22,17 @@ public final class StateMachineException extends RuntimeException
 
     public StateMachineException(final String call, final long index, final long term, final Throwable cause)
     {
+        this(call, index, term, cause,
+            "Correct the state machine, then start the member again: see the manual's page on troubleshooting");
+    }
+
+    /** Creates an exception whose message ends with the given remedy, unless memory has run out. */
+    public StateMachineException(
+        final String call, final long index, final long term, final Throwable cause, final String remedy)
+    {
         super("the state machine threw from " + call + " at index " + index + " of term " + term + ": " + cause +
-            placeOf(cause) + (cause instanceof OutOfMemoryError ?
-            ". Start the member with more memory (-Xmx, -XX:MaxDirectMemorySize)" :
-            ". Correct the state machine, then start the member again: see the manual's page on troubleshooting"),
-            cause);
+            placeOf(cause) + ". " + (cause instanceof OutOfMemoryError ?
+            "Start the member with more memory (-Xmx, -XX:MaxDirectMemorySize)" : remedy), cause);
         this.index = index;
         this.term = term;
     }

@@ -28,7 +28,7 @@ final class LimitedReports
     }
 
     /** @param error makes the exception, and is called only if the error handler gets it. */
-    <T extends Throwable> void report(final Class<T> kind, final Supplier<T> error)
+    void report(final Class<? extends Throwable> kind, final Supplier<Throwable> error)
     {
         final long nowNs = clock.nanoTime();
         final long savedNs = Math.min(nowNs - spentNs, BURST * INTERVAL_NS);

@@ -373,6 +373,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
         counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
+        counters.stage(NodeCounters.Kind.CHECKED_INDEX, replica.checks().verifiedIndex());
         events.showVersions();
         counters.showStaged();
     }

@@ -803,6 +803,65 @@ public final class NodeContext
         return settings.intOf(SEGMENT_LENGTH);
     }
 
+    public static final String CHECK_INTERVAL_PROP_NAME = "ukehi.check.interval";
+    static final Setting<Long> CHECK_INTERVAL =
+        ALL.time(CHECK_INTERVAL_PROP_NAME, TimeUnit.SECONDS.toNanos(1), 0, TimeUnit.HOURS.toNanos(1));
+
+    /**
+     * The time between two checks of the members' states under load. A check also follows the last command after a
+     * tenth of this time. With 0 this member compares only its snapshots, and no replay.
+     */
+    public NodeContext checkIntervalNs(final long value)
+    {
+        return set(CHECK_INTERVAL, value);
+    }
+
+    public long checkIntervalNs()
+    {
+        return settings.get(CHECK_INTERVAL);
+    }
+
+    /** As {@link #checkIntervalNs(long)}. */
+    public NodeContext checkInterval(final Duration value)
+    {
+        return checkIntervalNs(TimeUnit.NANOSECONDS.convert(value));
+    }
+
+    public static final String CHECK_ACCEPT_PROP_NAME = "ukehi.check.accept";
+    static final Setting<String> CHECK_ACCEPT = ALL.text(CHECK_ACCEPT_PROP_NAME, null);
+
+    /**
+     * A range of entries, such as {@code 4700-4950}, in which this member's state may differ from what the log records.
+     * This changes results that clients have been told. Copy the value from the message of a member that has stopped.
+     */
+    public NodeContext checkAccept(final String value)
+    {
+        return set(CHECK_ACCEPT, value);
+    }
+
+    public String checkAccept()
+    {
+        return settings.get(CHECK_ACCEPT);
+    }
+
+    public static final String SKIP_ENTRY_PROP_NAME = "ukehi.skip.entry";
+    static final Setting<String> SKIP_ENTRY = ALL.text(SKIP_ENTRY_PROP_NAME, null);
+
+    /**
+     * The commands or events that this member passes over because they throw, such as {@code 4711.0-9f3c2a10}, with
+     * commas between them. Copy each value from the message of a member that has stopped. Once a majority has passed
+     * over an entry, the log records that, and the setting is no longer needed.
+     */
+    public NodeContext skipEntry(final String value)
+    {
+        return set(SKIP_ENTRY, value);
+    }
+
+    public String skipEntry()
+    {
+        return settings.get(SKIP_ENTRY);
+    }
+
     public static final String SNAPSHOT_ENTRIES_PROP_NAME = "ukehi.snapshot.entries";
     static final Setting<Long> SNAPSHOT_ENTRIES = ALL.number(
         SNAPSHOT_ENTRIES_PROP_NAME, SnapshotPolicy.ENTRIES_DEFAULT, 0, Long.MAX_VALUE);

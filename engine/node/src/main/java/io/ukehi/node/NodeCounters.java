@@ -159,7 +159,9 @@ public final class NodeCounters implements AutoCloseable
         /** Lowest state machine version that this member's program runs. */
         LOWEST_RULES_VERSION,
         /** Highest state machine version that this member's program runs. */
-        HIGHEST_RULES_VERSION;
+        HIGHEST_RULES_VERSION,
+        /** Index of the last check at which this member had the state of a majority; 0 if none since the start. */
+        CHECKED_INDEX;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -318,6 +320,7 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
+            case CHECKED_INDEX -> to.gauge("ukehi_checked_index", "Last check that this member has passed", value);
             case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->
                 addOfKeysAndSenders(kind, value, to);
             case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->

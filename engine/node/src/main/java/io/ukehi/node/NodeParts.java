@@ -360,6 +360,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
     {
         // First, so that their calls in flight can end and their sessions are closed.
         CloseHelper.close(errors, clients);
+        awaitCheck();
         handOver();
         if (null != invokedCycle)
         {
@@ -382,6 +383,27 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         CloseHelper.closeAll(
             errors, helpers, () -> storage.close(null == agent || null == agent.failure()), driver, http, sleeper,
             null == shared ? security : null);
+    }
+
+    /**
+     * The next start may be that of another build, and only a check protects the last commands against it. So a node
+     * waits for one, for an election timeout at most.
+     */
+    private void awaitCheck()
+    {
+        if (null == agent || counters.get(NodeCounters.Kind.LEADER_ID) <= 0)
+        {
+            return;
+        }
+        final AtomicLong wantedIndex = new AtomicLong(Long.MAX_VALUE);
+        agent.execute(replica -> wantedIndex.set(replica.verify()));
+        wake();
+        final long beganNs = clock.nanoTime();
+        while (counters.get(NodeCounters.Kind.CHECKED_INDEX) < wantedIndex.get() && null == agent.failure() &&
+            clock.nanoTime() - beganNs < context.electionTimeoutMaxNs())
+        {
+            LockSupport.parkNanos(CLOSE_PAUSE_NS);
+        }
     }
 
     /** A leader that shuts down cleanly hands over leadership first. */

@@ -37,7 +37,7 @@ final class NodeReplica
         replica = new Replica(
             storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),
             new PeerPublisher(storage.peerClusterId(), context.groupId(), memberId, aeron),
-            context.stateMachine(), context.parts.replicaLimits(), events)
+            context.stateMachine(), context.parts.replicaLimits().with(context.parts.checkPolicy(parts.clock)), events)
             .snapshots(storage.snapshots, context.parts.snapshotPolicy())
             .forDecider(context.dataDirectoryName(), !context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES));
         final Raft raft = replica.raft();

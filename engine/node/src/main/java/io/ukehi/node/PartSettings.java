@@ -3,6 +3,8 @@ package io.ukehi.node;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.internal.aeron.DriverSettings;
 import io.ukehi.internal.aeron.GroupStreams;
+import io.ukehi.internal.checks.CheckPolicy;
+import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.KeyTerms;
 import io.ukehi.internal.replica.ReplicaLimits;
@@ -10,9 +12,11 @@ import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.statemachine.Sessions;
+import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.internal.transport.AeronPeersContext;
 import io.ukehi.internal.transport.ClientFrontendConfig;
 import io.ukehi.internal.transport.PeerEndpoint;
+import org.agrona.concurrent.NanoClock;
 
 /** Derives the settings of a node's parts from its {@link NodeContext}. */
 final class PartSettings
@@ -121,5 +125,11 @@ final class PartSettings
         config.maxCommandLength = context.maxCommandLength();
         config.maxReplyLength = context.maxReplyLength();
         return config;
+    }
+
+    CheckPolicy checkPolicy(final NanoClock clock)
+    {
+        return new CheckPolicy(context.checkIntervalNs(), EntryRange.parse(context.checkAccept()),
+            SkippedCall.parse(context.skipEntry()), clock);
     }
 }

@@ -19,6 +19,7 @@ import io.ukehi.log.StorageException;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
+import io.ukehi.statemachine.StateMachineException;
 import org.agrona.DirectBuffer;
 
 /**
@@ -37,6 +38,10 @@ final class ReplicaEvents extends ClientReplies
     private final NodeEvents events;
     private final LimitedReports failedQueries;
     private final LimitedReports skippedEntries;
+    private final LimitedReports failedCalls;
+    private final LimitedReports otherStates;
+    private final LimitedReports otherReplies;
+    private final LimitedReports problems;
     final RefusedMessages refusals;
     /** Whether this node has known a leader since its start. */
     boolean hasKnownLeader;
@@ -59,6 +64,10 @@ final class ReplicaEvents extends ClientReplies
         events = parts.events;
         failedQueries = new LimitedReports(errors, parts.clock);
         skippedEntries = new LimitedReports(errors, parts.clock);
+        failedCalls = new LimitedReports(errors, parts.clock);
+        otherStates = new LimitedReports(errors, parts.clock);
+        otherReplies = new LimitedReports(errors, parts.clock);
+        problems = new LimitedReports(errors, parts.clock);
         refusals = new RefusedMessages(memberId, errors, parts.clock);
     }
 
@@ -138,6 +147,38 @@ final class ReplicaEvents extends ClientReplies
             ": their state machines are of different versions or not deterministic, or memory is faulty." +
             (replica().raft().digests().isDisputed() ? " No majority has one state: member " + memberId +
             " answers only stale queries until one has" : "")));
+    }
+
+    @Override
+    public void onStatesDiffer(final String message)
+    {
+        otherStates.report(ClusterException.class, () -> new ClusterException(message));
+    }
+
+    @Override
+    public void onRepliesDiffer(final String message)
+    {
+        otherReplies.report(ClusterException.class, () -> new ClusterException(message));
+    }
+
+    @Override
+    public void onCallFailed(final StateMachineException exception)
+    {
+        failedCalls.report(StateMachineException.class, () -> exception);
+    }
+
+    @Override
+    public void onCallSkipped(final long index)
+    {
+        failedCalls.report(ClusterException.class, () -> new ClusterException("member " + memberId + " passes over " +
+            "a command or an event of entry " + index + ", which has failed on a majority or is named in " +
+            NodeContext.SKIP_ENTRY_PROP_NAME));
+    }
+
+    @Override
+    public void onReported(final Throwable problem)
+    {
+        problems.report(problem.getClass(), () -> problem);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.aeron.CommonContext;
 import io.ukehi.internal.aeron.DriverSecurity;
+import io.ukehi.internal.checks.EntryRange;
 import io.ukehi.internal.http.HttpAddress;
 import io.ukehi.internal.http.HttpToken;
 import io.ukehi.internal.log.IdentityFile;
@@ -9,6 +10,7 @@ import io.ukehi.internal.settings.NodeAddress;
 import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.shm.MemberDriver;
+import io.ukehi.internal.statemachine.SkippedCall;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +64,8 @@ final class SettingsCheck
         checkReplication();
         concludeDriver();
         checkHttp();
+        checkForm(NodeContext.CHECK_ACCEPT_PROP_NAME, () -> EntryRange.parse(context.checkAccept()));
+        checkForm(NodeContext.SKIP_ENTRY_PROP_NAME, () -> SkippedCall.parse(context.skipEntry()));
         Settings.checkGiven(context.stateMachine(), "stateMachine", problems);
         Settings.checkGiven(context.commandListener(), "commandListener", problems);
         Settings.checkGiven(context.errorHandler(), "errorHandler", problems);
@@ -80,6 +84,18 @@ final class SettingsCheck
         if (!problems.isEmpty() && (context.addresses.size() > 1 || context.joining()))
         {
             throw new ConfigurationException(problems);
+        }
+    }
+
+    private void checkForm(final String property, final Runnable parser)
+    {
+        try
+        {
+            parser.run();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            problems.add(property + ": " + ex.getMessage());
         }
     }
 

@@ -29,6 +29,10 @@ final class Rows
     private final Arena arena;
     private final RowCache cache;
     private long layout;
+    /** This table's part of the digest, and what that was before the last change of the tables that touched it. */
+    private long hashSum;
+    private long hashSumBefore;
+    private long lastChange;
 
     Rows(final Tables tables, final int number)
     {
@@ -128,7 +132,7 @@ final class Rows
             tables.undo.add(old, record);
         }
         final long oldHash = arena.getLong(record, TreeRecord.HASH_OFFSET);
-        tables.count(0, (write(record, keyLength, value, valueOffset, valueLength) - oldHash) * hashFactor);
+        count(0, (write(record, keyLength, value, valueOffset, valueLength) - oldHash) * hashFactor);
     }
 
     boolean remove(final DirectBuffer key, final int keyOffset, final int keyLength)
@@ -198,7 +202,7 @@ final class Rows
         TreeRecord.putLengths(chunk, offset, keyLength, valueLength, 0);
         ShortCopy.copy(key, keyOffset, chunk, offset + TreeRecord.KEY_OFFSET, keyLength);
         final long hash = write(record, keyLength, value, valueOffset, valueLength);
-        tables.count(size(keyLength, valueLength), hash * hashFactor);
+        count(size(keyLength, valueLength), hash * hashFactor);
         return record;
     }
 
@@ -215,13 +219,32 @@ final class Rows
         return hash;
     }
 
+    private void count(final long bytes, final long hash)
+    {
+        hashSumBefore = lastChange == tables.changeNumber ? hashSumBefore : hashSum;
+        lastChange = tables.changeNumber;
+        hashSum += hash;
+        tables.count(bytes, hash);
+    }
+
+    long hashSum()
+    {
+        return hashSum;
+    }
+
+    /** The present change of the tables is undone. */
+    void undoHashSum()
+    {
+        hashSum = lastChange == tables.changeNumber ? hashSumBefore : hashSum;
+    }
+
     /** A record has left the tree. */
     private void onUnlinked(final long record)
     {
         cache.forget(this, record);
         final UnsafeBuffer chunk = arena.chunk(record);
         final int offset = Arena.offset(record);
-        tables.count(
+        count(
             -size(TreeRecord.keyLength(chunk, offset), TreeRecord.valueLength(chunk, offset)),
             -TreeRecord.hash(chunk, offset) * hashFactor);
     }
@@ -267,6 +290,7 @@ final class Rows
     {
         walk.forget();
         tree.reset();
+        hashSum = 0;
         layout++;
     }
 }

@@ -2,6 +2,7 @@ package io.ukehi.table;
 
 import io.ukehi.internal.table.MemoryRule;
 import io.ukehi.internal.table.SnapshotWalk;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -9,6 +10,7 @@ import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.TableDigests;
 import org.agrona.DirectBuffer;
 
 /**
@@ -28,8 +30,8 @@ import org.agrona.DirectBuffer;
  * <p>
  * <b>A command or an {@link Event event} takes effect as a whole or not at all.</b> If it ends with a
  * {@link RefusedException}, or has made the state larger and left it above the limit, all its changes are undone: rows,
- * timers, messages and closed sessions. Any other exception stops the node, because it may be one member's alone. In
- * other respects the rules of {@link StateMachine} apply.
+ * timers, messages and closed sessions. Any other exception stops the node, unless the machine chooses that the command
+ * {@link #failsAlone() fails alone}. In other respects the rules of {@link StateMachine} apply.
  * <p>
  * The methods of {@link StateMachine} that would bypass the tables are final. A subclass may override
  * {@link #onStart()}, {@link #maxReplyLength()}, {@link #rulesVersion()}, {@link #lowestRulesVersion()},
@@ -79,6 +81,8 @@ public abstract class TableMachine implements StateMachine
     private long capacity;
     /** The capacity is no limit before the members agree, because it may differ between them. */
     private long limit = Long.MAX_VALUE;
+    /** Whether a change is being committed or undone. An exception at that moment leaves a part of it. */
+    private boolean isEnding;
 
     /** Creates a machine that may use the direct memory of this process, or its share if there are several groups. */
     protected TableMachine()
@@ -211,6 +215,21 @@ public abstract class TableMachine implements StateMachine
         reports.onEvent(refusal, event, id, clusterTimeNs);
     }
 
+    /**
+     * Whether a {@link RuntimeException} fails only its command or event, in place of stopping the node. The machine
+     * then undoes all changes of the callback. The caller learns that the command has failed, and the error handler
+     * gets the stack trace. A failed event does not come again. An {@link Error} still stops the node.
+     * <p>
+     * A majority records each failure in the log, so it stays failed in every replay, also with a corrected build.
+     * Later commands wait for that, for about two commits. So use a {@link RefusedException} for expected cases.
+     *
+     * @return false by default. Return true only if all state is in tables.
+     */
+    protected boolean failsAlone()
+    {
+        return false;
+    }
+
     /** Does a little work between commands, as {@link StateMachine#doBackgroundWork} does. It may read tables. */
     protected int onBackgroundWork(final long nowNs)
     {
@@ -287,15 +306,43 @@ public abstract class TableMachine implements StateMachine
      */
     private RefusedException end(final RefusedException thrown, final long sizeBefore)
     {
+        isEnding = true;
         if (null == thrown && (tables.size() <= limit || sizeWithoutSessions() <= sizeBefore))
         {
             tables.commit();
             services.commit();
+            isEnding = false;
             return null;
         }
         tables.rollBack();
         services.forget();
+        isEnding = false;
         return null == thrown ? RefusedException.STATE_LIMIT : thrown;
+    }
+
+    @Override
+    public final boolean undoCallback()
+    {
+        if (isEnding || !failsAlone())
+        {
+            return false;
+        }
+        if (tables.isChanging())
+        {
+            tables.rollBack();
+            services.forget();
+        }
+        return true;
+    }
+
+    @Override
+    public final void onSkipped(final Callback callback, final long id)
+    {
+        if (Callback.COMMAND != callback)
+        {
+            record(Event.valueOf(callback.name()), id);
+            tables.access.changing(false);
+        }
     }
 
     @Override
@@ -471,6 +518,19 @@ public abstract class TableMachine implements StateMachine
     {
         final long digest = EMPTY_DIGEST + tables.hashSum();
         return 0 == digest ? EMPTY_DIGEST : digest;
+    }
+
+    @Override
+    public final void tableDigests(final TableDigests digests)
+    {
+        for (int i = 0; i < tables.all.size(); i++)
+        {
+            final Rows rows = tables.all.get(i);
+            if (rows.number > 0)
+            {
+                digests.add(rows.number, rows.hashSum());
+            }
+        }
     }
 
     @Override

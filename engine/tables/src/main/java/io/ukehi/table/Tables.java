@@ -40,6 +40,7 @@ final class Tables implements Arena.Owner
     private boolean hasAbandoned;
 
     // The change that is in progress.
+    long changeNumber;
     private boolean isOpen;
     private long sizeBefore;
     private long hashSumBefore;
@@ -111,9 +112,16 @@ final class Tables implements Arena.Owner
         checkNoChange();
         access.changing(true);
         isOpen = true;
+        changeNumber++;
         sizeBefore = size;
         hashSumBefore = hashSum;
         written = 0;
+    }
+
+    /** Whether a change has begun, and is neither committed nor undone. */
+    boolean isChanging()
+    {
+        return isOpen;
     }
 
     private void checkNoChange()
@@ -150,6 +158,10 @@ final class Tables implements Arena.Owner
     {
         size = sizeBefore;
         hashSum = hashSumBefore;
+        for (int i = 0; i < all.size(); i++)
+        {
+            all.get(i).undoHashSum();
+        }
         end(undo.rollBack());
     }
 

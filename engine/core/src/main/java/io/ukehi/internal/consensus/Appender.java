@@ -70,6 +70,10 @@ final class Appender
         final long index = state.log.append(type, state.term(), token, timeNs, payload, offset, length);
         unusedToken = index < 0 ? token : FencingToken.NONE;
         state.disk.onAppend(index, state.nowNs());
+        if (index > 0)
+        {
+            state.findings.onEntry(type, index, payload, offset, length);
+        }
         return index;
     }
 

@@ -270,7 +270,8 @@ final class Follower
     /** The entries of the run, from the current one up to an index, are in the log now. */
     private void onAppended(final long lastIndex)
     {
-        if (!entries.mayContain(EntryType.CONFIGURATION))
+        if (!entries.mayContain(EntryType.CONFIGURATION) && !entries.mayContain(EntryType.CHECK_RESULT) &&
+            !entries.mayContain(EntryType.FAILURE))
         {
             return;
         }

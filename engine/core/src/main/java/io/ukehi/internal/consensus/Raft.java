@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.DoubtStore;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Introduction;
 import io.ukehi.internal.raft.Message;
@@ -22,6 +23,7 @@ import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.raft.Role;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -47,6 +49,7 @@ public final class Raft implements PeerHandler
     private final RulesControl rules;
     private final Repair repair;
     private final SnapshotDigests digests;
+    private Consumer<Message> checks = message -> {};
     private boolean isStarted;
 
     /** Log, term and vote are recovered. Fencing tokens continue here where the log ends. */
@@ -159,6 +162,11 @@ public final class Raft implements PeerHandler
     public long longestTimeoutNs()
     {
         return state.longestTimeoutNs();
+    }
+
+    public long heartbeatIntervalNs()
+    {
+        return state.config.heartbeatIntervalNs;
     }
 
     /** The clock that elections go by. It has to know why a cycle began late. */
@@ -390,6 +398,7 @@ public final class Raft implements PeerHandler
                 repair.onReply(message);
             }
             case SNAPSHOT_DIGEST -> digests.onTold(fromId, message.index, message.digest);
+            case CHECK_REPORT, DIGEST_TRAIL -> checks.accept(message);
         }
     }
 
@@ -405,7 +414,8 @@ public final class Raft implements PeerHandler
             case TIMEOUT_NOW, READ_INDEX_REPLY -> isOfFollowedLeader(message);
             case ACK, SNAPSHOT_STATUS, READ_INDEX_REQUEST -> isForThisLeader(message);
             // Votes have their own rules for terms. Committed entries and states are the same in every term.
-            case VOTE_REQUEST, VOTE_REPLY, REPAIR_REQUEST, REPAIR_REPLY, SNAPSHOT_DIGEST -> true;
+            case VOTE_REQUEST, VOTE_REPLY, REPAIR_REQUEST, REPAIR_REPLY -> true;
+            case SNAPSHOT_DIGEST, CHECK_REPORT, DIGEST_TRAIL -> true;
         };
     }
 
@@ -602,7 +612,31 @@ public final class Raft implements PeerHandler
         state.snapshotSink = sink;
     }
 
-    /** Compares the states of the members. */
+    /** Sets the receiver of the checks' messages, which the consensus algorithm only carries. */
+    public void checkMessages(final Consumer<Message> receiver)
+    {
+        checks = receiver;
+    }
+
+    /** A message for the caller to complete and {@link #send}. There is one at a time. */
+    public Message message(final Message.Type type, final int toId)
+    {
+        return state.message(type, toId);
+    }
+
+    /** Sends a message, which may be lost. */
+    public void send(final Message message)
+    {
+        state.sender.send(message);
+    }
+
+    /** What the log records about checks and failures. */
+    public Findings findings()
+    {
+        return state.findings;
+    }
+
+    /** Compares the snapshots of members that have no checks. */
     public SnapshotDigests digests()
     {
         return digests;

@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Findings;
 import io.ukehi.internal.raft.HardStateStore;
 import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.PeerSender;
@@ -47,6 +48,7 @@ final class RaftState
     final ClusterVersion clusterVersion = new ClusterVersion(heard);
     final ClusterLimits clusterLimits;
     final DiskWatch disk;
+    final Findings findings = new Findings();
     /** Correction of this node's wall clock, towards the median of all members. */
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
@@ -118,7 +120,10 @@ final class RaftState
     /** A configuration of the log is in force whether or not it is committed (thesis 4.1), so after a restart too. */
     private void findConfigurations()
     {
+        findings.reset(membership.index());
         readConfigurations(Math.max(log.firstIndex(), membership.index() + 1));
+        // Members report only entries that they have applied. So the replay passes every result of the log.
+        commitIndex = Math.max(commitIndex, findings.result().index());
         membership.onCommitted(commitIndex);
     }
 
@@ -150,6 +155,7 @@ final class RaftState
     {
         if (EntryType.CONFIGURATION != entry.type())
         {
+            findings.onEntry(entry.type(), entry.index(), entry.buffer(), entry.payloadOffset(), entry.payloadLength());
             return false;
         }
         final Configuration configuration = Configuration.decode(
@@ -165,10 +171,11 @@ final class RaftState
         events.onConfiguration(membership.current(), membership.index());
     }
 
-    /** Truncates the log, and drops the configurations of the removed entries. */
+    /** Truncates the log, and drops the configurations and findings of the removed entries. */
     void truncateFrom(final long index)
     {
         log.truncateFrom(index);
+        findings.onTruncated(index);
         if (membership.onTruncated(index))
         {
             announceMembers();

@@ -13,6 +13,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>
  * Digests are sent again with each introduction, so that a member that was away or is started again knows as much as
  * the others.
+ * <p>
+ * This serves state machines without a digest, and clusters without checks in the log.
  */
 public final class SnapshotDigests
 {
@@ -31,7 +33,7 @@ public final class SnapshotDigests
         this.state = state;
     }
 
-    /** This member has taken a snapshot: tells the others. */
+    /** This member has taken or loaded a snapshot: tells the others. */
     public void onTaken(final long index, final long digest)
     {
         for (int i = 0; i < state.membership.peerCount(); i++)
@@ -42,10 +44,15 @@ public final class SnapshotDigests
     }
 
     /** This member's state is now that of a snapshot: what was compared before says nothing of it. */
-    public void onLoaded(final long index, final long digest)
+    public void onLoaded()
     {
         digests.clear();
-        onTaken(index, digest);
+    }
+
+    /** A check has shown that this member has the state of a majority at an index. */
+    public void onAgreed(final long index)
+    {
+        agreedIndex = Math.max(agreedIndex, index);
     }
 
     /** Tells a peer again, which may have missed it. */

@@ -141,6 +141,7 @@ final class SnapshotReceiver
         if (!isInLog)
         {
             state.membership.reset(snapshot.index(), snapshot.configuration());
+            state.findings.reset(snapshot.index());
             state.announceMembers();
         }
         onInstalled.accept(snapshot.index());

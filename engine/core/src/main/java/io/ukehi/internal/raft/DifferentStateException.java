@@ -11,4 +11,9 @@ public final class DifferentStateException extends IllegalStateException
             "member stops. Its state machine is of another version or not deterministic, or its memory is faulty. " +
             "Correct that, keep a copy of its data directory, and replace the member: see \"ukehi members replace\"");
     }
+
+    public DifferentStateException(final String message, final Throwable cause)
+    {
+        super(message, cause);
+    }
 }

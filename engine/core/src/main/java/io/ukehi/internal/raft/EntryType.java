@@ -60,7 +60,22 @@ public final class EntryType
     /** What the leader has decided for a bridged service of Aeron Cluster, in place of {@link #TIMER}. */
     public static final int DECISION = 17;
 
+    /** Each member takes the digests of its state here; without payload. */
+    public static final int CHECK = 18;
+
+    /** The {@link Digests} that a majority had at the last check. */
+    public static final int CHECK_RESULT = 19;
+
+    /** The calls of the state machine that have failed on a majority in an earlier entry: a {@link Failure}. */
+    public static final int FAILURE = 20;
+
     private EntryType()
     {
+    }
+
+    /** Whether entries of a type only tell about other entries. They change no state, and let no time pass. */
+    public static boolean isOfChecks(final int type)
+    {
+        return CHECK == type || CHECK_RESULT == type || FAILURE == type;
     }
 }

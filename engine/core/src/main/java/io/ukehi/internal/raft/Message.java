@@ -72,7 +72,16 @@ public final class Message
         SNAPSHOT_STATUS,
 
         /** Tells a member the {@link #digest} of the state in this member's snapshot at an {@link #index}. */
-        SNAPSHOT_DIGEST
+        SNAPSHOT_DIGEST,
+
+        /**
+         * Tells a member about this one's state: {@link #commitIndex}, the {@link #index} from which it wants a check,
+         * and as the {@link #body} its last {@link Digests}, then the {@link Failure} at which it waits, if any.
+         */
+        CHECK_REPORT,
+
+        /** Has as the {@link #body} short digests of states from {@link #fromIndex} to {@link #toIndex}. */
+        DIGEST_TRAIL
     }
 
     /** {@link #lastIndex} of a member that does not lead. */

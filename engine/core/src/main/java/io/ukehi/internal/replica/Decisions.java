@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -31,7 +32,8 @@ final class Decisions
     {
         final Decider decider = applier.decider();
         return Role.LEADER == raft.role() && (decider.isInForce() ||
-            decider.isWanted() && decider.mayBegin(applier.keys().terms().areSet(), raft.hasMemberWithoutKeys()));
+            decider.isWanted() && decider.mayBegin(
+            ClusterVersion.hasDecisions(applier.appliedLimits().agreed()), raft.hasMemberWithoutKeys()));
     }
 
     /** Whether a decision is due even if no timer is. */

@@ -96,7 +96,7 @@ public final class LogSource implements StreamSource
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
         final Reader reader = (Reader)subscription.state;
-        final long applied = replica.appliedIndex();
+        final long applied = replica.decidedIndex();
         reader.onApplied(applied);
         if (0 == subscription.position() && !replica.isRecovering())
         {

@@ -4,6 +4,7 @@ import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.CommandApplier;
@@ -64,6 +65,7 @@ final class PendingReads
 
     private final Raft raft;
     private final CommandApplier applier;
+    private final Checks checks;
     private final ReplicaListener listener;
     private final int limit;
     private final OneToOneRingBuffer waiting;
@@ -92,6 +94,7 @@ final class PendingReads
     /**
      * @param raft        tells what is committed.
      * @param applier     asks the state machine.
+     * @param checks      tell whether the state may be shown.
      * @param listener    called once for every accepted query.
      * @param limit       greatest number of queries that are answered in a cycle, for each ring.
      * @param queueLength of each ring in bytes, a power of two. A query may have an eighth of it.
@@ -99,12 +102,14 @@ final class PendingReads
     PendingReads(
         final Raft raft,
         final CommandApplier applier,
+        final Checks checks,
         final ReplicaListener listener,
         final int limit,
         final int queueLength)
     {
         this.raft = raft;
         this.applier = applier;
+        this.checks = checks;
         this.listener = listener;
         this.limit = limit;
         this.waiting = ring(queueLength);
@@ -208,7 +213,7 @@ final class PendingReads
     int doWork()
     {
         int workCount = 0;
-        while (verdictHead < verdictTail && workCount < limit && !applier.isBetweenTimers())
+        while (verdictHead < verdictTail && workCount < limit && checks.isReadable())
         {
             final int slot = (int)verdictHead & MAX_VERDICTS - 1;
             final boolean isLost = LOST == verdictIndexes[slot];
@@ -327,7 +332,7 @@ final class PendingReads
             return ControlledMessageHandler.Action.ABORT;
         }
         final Consistency consistency = CONSISTENCIES[type - 1];
-        if (!applier.isBetweenTimers() && isKnownGood(consistency, buffer.getLong(offset + NUMBER_OFFSET)))
+        if (checks.isReadable() && isKnownGood(consistency, buffer.getLong(offset + NUMBER_OFFSET)))
         {
             answer(consistency, buffer, offset, length);
         }
@@ -373,7 +378,7 @@ final class PendingReads
         final int offset,
         final int length)
     {
-        if (Consistency.STALE != consistency && raft.digests().isDisputed())
+        if (Consistency.STALE != consistency && checks.isDisputed())
         {
             listener.onQuery(clientId, correlationId, QueryCode.REJECTED_STATES_DIFFER, 0, NOTHING, 0, 0);
             return;

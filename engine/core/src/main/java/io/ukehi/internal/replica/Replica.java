@@ -5,6 +5,7 @@ import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.fencing.FencingTokenState;
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.raft.ClusterListener;
@@ -60,6 +61,7 @@ public final class Replica
     private final PendingProposals pending;
     private final SessionGate gate;
     private final PendingReads reads;
+    private final Checks checks;
     private final TimerTrigger timers;
     private final Decisions decisions;
     private final ReplicaListener listener;
@@ -101,19 +103,21 @@ public final class Replica
         this.pending = new PendingProposals(limits.pendingLimit(), limits.pendingLength());
         this.applier = new CommandApplier(log, stateMachine, new AppliedEvents(), limits.maxReplyLength());
         this.applier.keys().seed(config.randomSeed);
-        this.replayTo = config.initialCommitIndex;
         this.memberId = config.nodeId;
         config.stateCapacity = stateMachine.stateCapacity();
         config.timerCapacity = limits.timerLimit();
         config.replyCapacity = limits.sessions().keptRepliesBytes();
         config.rulesVersion = applier.appliedLimits().knownRulesVersion();
+        config.lowestRulesVersion = stateMachine.lowestRulesVersion();
         this.raft = new Raft(
             config, log, hardState, doubts,
             new FencingTokenState(limits.maxTokenSequence()), sender, new Observer(), listener);
+        this.replayTo = raft.commitIndex();
+        this.checks = new Checks(memberId, raft, log, applier, limits.checks(), listener);
         this.decisions = new Decisions(raft, applier);
         this.timers = new TimerTrigger(raft, applier, decisions, applyLimit);
         this.gate = new SessionGate(raft, applier, pending, decisions, listener, limits.sessions(), this::isRecovering);
-        this.reads = new PendingReads(raft, applier, listener, applyLimit, limits.readQueueLength());
+        this.reads = new PendingReads(raft, applier, checks, listener, applyLimit, limits.readQueueLength());
     }
 
     /**
@@ -128,7 +132,7 @@ public final class Replica
     public Replica snapshots(final SnapshotStore store, final SnapshotPolicy policy)
     {
         Invariant.check(!isStarted, "snapshots are known before a replica starts");
-        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier);
+        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks);
         raft.snapshots(snapshots.exchange, snapshots.exchange);
         return this;
     }
@@ -170,6 +174,7 @@ public final class Replica
         Invariant.check(null != newest || log.firstIndex() <= 1,
             "the log goes on where the state ends", 0, log.firstIndex());
         applier.start();
+        checks.start();
         if (null != newest)
         {
             snapshots.beginLoad(newest);
@@ -180,11 +185,12 @@ public final class Replica
     public void onCycle(final long newNowNs, final long epochNs)
     {
         nowNs = newNowNs;
-        if (isRecovering && !isLoading() && applier.appliedIndex() >= replayTo)
+        if (isRecovering && !isLoading() && isReplayed())
         {
             isRecovering = false;
             listener.onRecovered();
         }
+        checks.onCycle(nowNs, isRecovering);
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
@@ -274,7 +280,7 @@ public final class Replica
     public void answer(
         final long clientId, final long correlationId, final Consistency consistency, final DirectBuffer query)
     {
-        if (isLoading() || isBetweenTimers())
+        if (isLoading() || !checks.isReadable())
         {
             listener.onQuery(clientId, correlationId, QueryCode.REJECTED_RECOVERING, 0, query, 0, 0);
         }
@@ -329,7 +335,7 @@ public final class Replica
         {
             return nowNs;
         }
-        final long untilNs = raft.timerDueNs() - nowNs;
+        final long untilNs = Math.min(raft.timerDueNs() - nowNs, checks.untilNs());
         return nowNs + Math.min(untilNs, timers.untilNs(nowNs));
     }
 
@@ -341,16 +347,22 @@ public final class Replica
             (null == snapshots || !snapshots.isInFlight());
     }
 
+    /** A failed call that the log does not record yet ends the replay, because only a majority can decide about it. */
+    private boolean isReplayed()
+    {
+        return applier.appliedIndex() >= replayTo || checks.isWaitingForMajority();
+    }
+
     private int replay()
     {
-        final int applied = applier.apply(replayTo, applyLimit);
+        final int applied = applier.apply(checks.applyTo(), applyLimit);
         if (applier.isWaitingForRepair())
         {
             // The entry was valid during recovery, and no peer can repair it yet. The next start acts by the corruption
             // policy.
             throw new IllegalStateException("entry " + log.damagedIndex() + " of the log is damaged");
         }
-        return applied;
+        return applied + checks.doWork();
     }
 
     private int doRaft()
@@ -376,22 +388,18 @@ public final class Replica
     private int apply()
     {
         applier.pushes().pacing.onCycle(nowNs);
-        if (applier.isWaitingForReader())
-        {
-            return 0;
-        }
-        final long commitIndex = raft.commitIndex();
-        final int applied = applier.apply(
-            null == snapshots ? commitIndex : snapshots.applyTo(commitIndex), applyLimit);
+        final long toIndex = applier.isWaitingForReader() ? applier.appliedIndex() : checks.applyTo();
+        final int applied = applier.apply(null == snapshots ? toIndex : snapshots.applyTo(toIndex), applyLimit);
         if (applier.isWaitingForRepair())
         {
             raft.onDamagedRead();
         }
-        if (applied > 0)
+        final int workCount = applied + checks.doWork();
+        if (workCount > 0 && null == applier.undecidedFailure())
         {
             pending.onAppliedTo(applier.appliedIndex(), applier.appliedTerm(), superseded);
         }
-        return applied;
+        return workCount;
     }
 
     /** Whether the replica is loading a snapshot. */
@@ -487,6 +495,18 @@ public final class Replica
         return raft;
     }
 
+    /** Compares the state with that of the other members, and with what the log records. */
+    public Checks checks()
+    {
+        return checks;
+    }
+
+    /** As {@link Checks#verify()}; 0 while there is no whole state. */
+    public long verify()
+    {
+        return isRecovering || isLoading() ? 0 : checks.verify();
+    }
+
     /** The log, for reading. */
     public RaftLog log()
     {
@@ -497,6 +517,12 @@ public final class Replica
     public long appliedIndex()
     {
         return applier.appliedIndex();
+    }
+
+    /** Highest index whose outcome is final. It is below {@link #appliedIndex()} while a failure is undecided. */
+    public long decidedIndex()
+    {
+        return applier.appliedIndex() - (null == applier.undecidedFailure() ? 0 : 1);
     }
 
     /** As {@link CommandApplier#isBetweenTimers()}. */
@@ -685,6 +711,15 @@ public final class Replica
             if (isToTell())
             {
                 listener.onRepeated(session, sequence);
+            }
+        }
+
+        @Override
+        public void onFailed(final long sessionId, final long correlationId, final long index)
+        {
+            if (isToTell())
+            {
+                listener.onFailed(sessionId, correlationId, index);
             }
         }
 

@@ -1,6 +1,7 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.fencing.FencingToken;
+import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.raft.Configuration;
 
 /**
@@ -14,10 +15,11 @@ import io.ukehi.internal.raft.Configuration;
  * @param readQueueLength  bytes of each of the two queues of queries, a power of two; an eighth is the longest query.
  * @param pendingLength    bytes of open commands, 1 or more; a single command may be longer.
  * @param timerLimit       pending timers for which this member has memory, 1 or more; the members agree on the limit.
+ * @param checks           how the member compares its state with the others.
  */
 public record ReplicaLimits(
     int applyLimit, int pendingLimit, int maxReplyLength, long maxTokenSequence, SessionLimits sessions,
-    int readQueueLength, long pendingLength, int timerLimit)
+    int readQueueLength, long pendingLength, int timerLimit, CheckPolicy checks)
 {
     /** Entries applied in one cycle. */
     public static final int APPLY_LIMIT_DEFAULT = 1024;
@@ -61,5 +63,29 @@ public record ReplicaLimits(
         this(
             applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
             Configuration.NO_TIMER_LIMIT);
+    }
+
+    /** Limits of a member without checks. */
+    public ReplicaLimits(
+        final int applyLimit,
+        final int pendingLimit,
+        final int maxReplyLength,
+        final long maxTokenSequence,
+        final SessionLimits sessions,
+        final int readQueueLength,
+        final long pendingLength,
+        final int timerLimit)
+    {
+        this(
+            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
+            timerLimit, CheckPolicy.OFF);
+    }
+
+    /** The same limits, with other settings for checks. */
+    public ReplicaLimits with(final CheckPolicy policy)
+    {
+        return new ReplicaLimits(
+            applyLimit, pendingLimit, maxReplyLength, maxTokenSequence, sessions, readQueueLength, pendingLength,
+            timerLimit, policy);
     }
 }

@@ -2,6 +2,7 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.internal.checks.CheckListener;
 import io.ukehi.internal.raft.RaftEvents;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SessionListener;
@@ -13,7 +14,7 @@ import org.agrona.DirectBuffer;
  * Events of a {@link Replica}. Called on the duty-cycle thread; must be quick and must not call the replica. The
  * leader's {@link SessionGate} also reports an open session or a repeated command without a new entry.
  */
-public interface ReplicaListener extends RaftEvents, SessionListener
+public interface ReplicaListener extends RaftEvents, SessionListener, CheckListener
 {
     /** As {@link io.ukehi.internal.raft.RaftListener#onRoleChange}. */
     default void onRoleChange(final Role role, final long term, final int leaderId)

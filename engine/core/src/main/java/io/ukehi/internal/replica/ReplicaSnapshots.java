@@ -2,7 +2,9 @@ package io.ukehi.internal.replica;
 
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.bounded.RateLimit;
+import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotInput;
@@ -20,6 +22,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * Two rules keep it safe. It purges the log only below a durable snapshot. It restores a state only together with
  * index, term, token and time from the same manifest.
+ * <p>
+ * A written snapshot is finished only when a check has shown that a majority has its state. Otherwise a faulty build
+ * would leave a state that the earlier build cannot correct, and a leader could send it to others.
  * <p>
  * Duty-cycle thread. A cycle without a snapshot costs a few comparisons and allocates nothing.
  */
@@ -39,12 +44,15 @@ final class ReplicaSnapshots
 
     /** A longer copy of the sessions is not kept for the next snapshot. */
     private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
+    /** Election timeouts for which a snapshot that somebody needs waits for a check. */
+    private static final int CHECK_TIMEOUTS = 5;
     private static final byte[] NO_BYTES = new byte[0];
 
     final SnapshotStore store;
     private final SnapshotPolicy policy;
     private final RaftLog log;
     private final CommandApplier applier;
+    private final Checks checks;
     private final SnapshotSchedule schedule;
     private final SkippedSnapshots skipped;
     private final RateLimit rate;
@@ -64,6 +72,10 @@ final class ReplicaSnapshots
     private SnapshotManifest manifest;
     private final UnsafeBuffer sessions = new UnsafeBuffer(NO_BYTES);
     private long turnNs;
+    /** The check that it waits for, since when it is written, and whether somebody has asked for it. */
+    private long checkIndex;
+    private long writtenNs;
+    private boolean isNeeded;
     /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
     private boolean isUrgent;
     /** Bytes up to the end of the state machine's records, rounded up to a slice; 0 before the first snapshot. */
@@ -80,12 +92,14 @@ final class ReplicaSnapshots
         final SnapshotPolicy policy,
         final int memberId,
         final RaftLog log,
-        final CommandApplier applier)
+        final CommandApplier applier,
+        final Checks checks)
     {
         this.store = store;
         this.policy = policy;
         this.log = log;
         this.applier = applier;
+        this.checks = checks;
         this.schedule = new SnapshotSchedule(
             policy, memberId, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
         this.skipped = new SkippedSnapshots(policy);
@@ -96,7 +110,7 @@ final class ReplicaSnapshots
     /** Gives up the snapshot that is being taken, as for a newer one from the leader. Returns whether there was one. */
     boolean giveWay()
     {
-        if (null != frozen)
+        if (null != manifest)
         {
             output.abandon();
             endTask();
@@ -146,7 +160,9 @@ final class ReplicaSnapshots
         }
         final SnapshotManifest loaded = load.complete();
         schedule.onBegun(applier.appliedBytes(), nowNs);
-        raft.digests().onLoaded(loaded.index(), digestOf(loaded));
+        checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
+        raft.digests().onLoaded();
+        compare(raft, loaded);
         applier.unapplied().decode(store.note(loaded), loaded.index());
         load.close();
         load = null;
@@ -192,9 +208,15 @@ final class ReplicaSnapshots
         }
         if (null != frozen)
         {
-            return write(nowNs);
+            return write(nowNs) + finish(raft, nowNs);
         }
-        return null == output && !applier.isBetweenTimers() && isDue(raft, nowNs) ? begin(raft, nowNs) : 0;
+        if (null != manifest)
+        {
+            return finish(raft, nowNs);
+        }
+        schedule.isRequested |= checks.pollAccepted();
+        return null == output && !applier.isPaused() && !checks.isWrong() && isDue(raft, nowNs) ?
+            begin(raft, nowNs) : 0;
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
@@ -289,6 +311,8 @@ final class ReplicaSnapshots
         }
         turnNs = nowNs;
         isUrgent = false;
+        isNeeded = schedule.isRequested;
+        checkIndex = checks.verify();
         taskLength = 0;
         hasHandedOver = false;
         skipped.count = 0;
@@ -335,13 +359,34 @@ final class ReplicaSnapshots
         rate.use(isTaskOpen && isUrgent ? 0 : written);
         if (isWritten)
         {
-            output.finish(manifest::withContent);
-            endTask();
+            writtenNs = nowNs;
+            thaw();
         }
         else if (frozen.hasFailed())
         {
             giveWay();
         }
+        return 1;
+    }
+
+    /**
+     * Makes a written snapshot durable when its state is checked. It does without the check if the log has no room for
+     * one, or if somebody needs the snapshot and no result is in sight, as without a majority.
+     */
+    private int finish(final Raft raft, final long nowNs)
+    {
+        if (null != frozen || null == manifest || checks.isWrong())
+        {
+            return 0;
+        }
+        final boolean isOverdue = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
+            nowNs - writtenNs > CHECK_TIMEOUTS * raft.longestTimeoutNs() && !checks.isVerifying();
+        if (checks.verifiedIndex() < checkIndex && !isOverdue && !log.isFull())
+        {
+            return 0;
+        }
+        output.finish(manifest::withContent);
+        manifest = null;
         return 1;
     }
 
@@ -366,10 +411,18 @@ final class ReplicaSnapshots
 
     private void endTask()
     {
+        manifest = null;
+        if (null != frozen)
+        {
+            thaw();
+        }
+    }
+
+    private void thaw()
+    {
         frozen.close();
         frozen = null;
         writer = null;
-        manifest = null;
         if (sessions.capacity() > MAX_KEPT_LENGTH)
         {
             sessions.wrap(NO_BYTES);
@@ -381,18 +434,14 @@ final class ReplicaSnapshots
         final SnapshotOutput.Outcome outcome = output.outcome();
         taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
         output = null;
-        if (null != frozen)
-        {
-            endTask();
-        }
+        endTask();
         if (SnapshotOutput.Outcome.DURABLE == outcome)
         {
             final SnapshotManifest taken = store.newest();
-            raft.digests().onTaken(taken.index(), digestOf(taken));
+            compare(raft, taken);
             applier.unapplied().forgetBefore(log.firstIndex());
-            if (!applier.keys().terms().areSet())
+            if (ClusterVersion.needsOlderSnapshotNotes(applier.appliedLimits().agreed()))
             {
-                // Until the members have agreed on keys, an operator may still go back to such a release.
                 applier.unapplied().fitOlderReleases();
             }
             store.putNote(taken, applier.unapplied().encode(taken.index()));
@@ -400,10 +449,14 @@ final class ReplicaSnapshots
         }
     }
 
-    /** If the state machine has no digest, its written bytes are compared. */
-    private static long digestOf(final SnapshotManifest snapshot)
+    /** Members compare the snapshots that no check covers: their digests, or else their bytes. */
+    private void compare(final Raft raft, final SnapshotManifest snapshot)
     {
-        return 0 == snapshot.stateDigest() ? snapshot.contentCrc() : snapshot.stateDigest();
+        final long digest = snapshot.stateDigest();
+        if (0 == digest || !checks.areOn() || !ClusterVersion.hasChecks(Configuration.decode(snapshot.members())))
+        {
+            raft.digests().onTaken(snapshot.index(), 0 == digest ? snapshot.contentCrc() : digest);
+        }
     }
 
     /** Purges the log below the newest snapshot, except entries for followers that are behind. */
@@ -445,10 +498,7 @@ final class ReplicaSnapshots
     /** Gives up unfinished work, because the replica stops. */
     void stop()
     {
-        if (null != frozen)
-        {
-            endTask();
-        }
+        endTask();
         if (null != output)
         {
             output.abandon();

@@ -8,6 +8,7 @@ import io.ukehi.codecs.entry.SessionOpenEntryEncoder;
 import io.ukehi.internal.assertion.CoverageMark;
 import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.internal.statemachine.ClaimResult;
@@ -229,7 +230,7 @@ public final class SessionGate
     /** Whether all members can apply the entries of request keys and named senders. Once true, it stays so. */
     public boolean takesKeysAndNames()
     {
-        return applier.keys().terms().areSet();
+        return ClusterVersion.hasKeys(applier.appliedLimits().agreed());
     }
 
     /** The entry of a requested session is applied. */
@@ -533,7 +534,7 @@ public final class SessionGate
                 (!isHoarding(session) || clients.isWaitingForOthers(session.clientId()));
             isAnyAway |= !isPresent;
             // While applying waits, the log is ahead of the silence that is known here.
-            if (isPresent && (applier.isWaitingForReader() ||
+            if (isPresent && (applier.isWaitingForReader() || null != applier.undecidedFailure() ||
                 sessions.silenceNs(session) > session.timeoutNs() / KEEP_ALIVES_IN_TIMEOUT))
             {
                 entry.putLong(count++ * SessionKeepAliveEntryEncoder.BLOCK_LENGTH, session.id(), LITTLE_ENDIAN);

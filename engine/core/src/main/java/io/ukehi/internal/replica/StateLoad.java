@@ -151,7 +151,8 @@ final class StateLoad
         loadSessions();
         applier.appliedLimits().applyLimits(agreed);
         applier.restore(loaded.index(), loaded.term(), loaded.token(), loaded.clusterTimeNs());
-        if (loaded.stateDigest() != applier.stateDigest())
+        // A later build may have a digest where the one that wrote the snapshot had none.
+        if (0 != loaded.stateDigest() && loaded.stateDigest() != applier.stateDigest())
         {
             throw new SnapshotException("the snapshot at index " + loaded.index() + " has digest " +
                 loaded.stateDigest() + ", but the state that was loaded from it has digest " + applier.stateDigest());

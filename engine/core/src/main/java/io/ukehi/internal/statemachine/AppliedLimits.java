@@ -42,6 +42,12 @@ public final class AppliedLimits
         return knownRulesVersion;
     }
 
+    /** The last configuration that the state contains. */
+    public Configuration agreed()
+    {
+        return state.agreed;
+    }
+
     /** Applies what an entry of the log says. The rest of a configuration took effect when it was appended. */
     void apply(final Configuration agreed, final EntryCursor entry)
     {
@@ -95,6 +101,7 @@ public final class AppliedLimits
     /** Limits timers, kept replies and keys, and tells the state machine its limit in bytes if that has changed. */
     public void applyLimits(final Configuration agreed)
     {
+        state.agreed = agreed;
         timers.limit(agreed.timerLimit());
         replies.agree(agreed.replyLimit());
         keys.agree(agreed.keys());

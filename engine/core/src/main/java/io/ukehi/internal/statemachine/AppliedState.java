@@ -1,6 +1,10 @@
 package io.ukehi.internal.statemachine;
 
+import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.raft.ClusterVersion;
+import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
@@ -9,8 +13,8 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
- * The user's state machine, and the last entry that its state contains. Nothing is applied after a failure, because the
- * state machine may have applied a part of a command.
+ * The user's state machine, and the last entry that its state contains. Nothing is applied after an exception that the
+ * state machine has not undone, because it may have applied a part of a command.
  */
 final class AppliedState
 {
@@ -35,6 +39,18 @@ final class AppliedState
     boolean isBlocked;
     /** Whether the calls of the state machine belong to the present entry, which the state may not contain yet. */
     boolean isInEntry;
+    /** What the members have agreed on at this point of the log. */
+    Configuration agreed = Configuration.NONE;
+    final FailedCalls calls;
+    EntryWatcher watcher = EntryWatcher.NONE;
+    /** The command that has failed in the last entry, and whose sender was not told yet; null if there is none. */
+    FailedCommand failedCommand;
+
+    /** @param session null for a command of a program that embeds a node. */
+    record FailedCommand(SessionState session, long sessionId, long correlationId)
+    {
+    }
+
     private final EntryCursor entry;
     final EngineServices services;
 
@@ -48,12 +64,17 @@ final class AppliedState
         this.stateMachine = stateMachine;
         this.entry = entry;
         this.services = services;
+        this.calls = new FailedCalls(entry);
         this.header = new EntryHeader(entry);
         this.reply = new ReplyBuffer(maxReplyLength);
     }
 
-    /** Applies the command in the present entry. Its header and reply stay valid until the next one. */
-    void applyCommand(
+    /**
+     * Applies the command in the present entry. Its header and reply stay valid until the next one.
+     *
+     * @return false if it has failed, and changed nothing.
+     */
+    boolean applyCommand(
         final long sessionId, final long correlationId, final SessionState session, final int offset, final int length)
     {
         header.from(sessionId, correlationId, session);
@@ -61,12 +82,46 @@ final class AppliedState
         services.open();
         try
         {
-            stateMachine.onCommand(header, entry.buffer(), offset, length, reply);
+            if (calls.begin())
+            {
+                stateMachine.onCommand(header, entry.buffer(), offset, length, reply);
+                services.close();
+                watcher.onReply(reply.content, reply.length());
+                return true;
+            }
         }
         catch (final Throwable thrown)
         {
-            throw failure("onCommand", entry.index(), entry.term(), thrown);
+            undo("onCommand", thrown);
         }
+        skip(Callback.COMMAND, entry.index());
+        reply.clear();
+        failedCommand = new FailedCommand(session, sessionId, correlationId);
+        return false;
+    }
+
+    /** Lets the state machine undo a call that has thrown, or stops the node. */
+    private void undo(final String call, final Throwable thrown)
+    {
+        services.close();
+        if (!(thrown instanceof RuntimeException) || thrown instanceof Invariant.Violation ||
+            !get("undoCallback", stateMachine::undoCallback))
+        {
+            throw stop(new StateMachineException(call, entry.index(), entry.term(), thrown, calls.remedy()));
+        }
+        if (!ClusterVersion.hasChecks(agreed))
+        {
+            throw stop(new StateMachineException(call, entry.index(), entry.term(), thrown, "It cannot fail alone, " +
+                "because the entry is from before all members had run Ukehi 0.5.0 together. " + calls.remedy()));
+        }
+        calls.onFailed(new StateMachineException(call, entry.index(), entry.term(), thrown, "The call is undone. If " +
+            "it throws on a majority, it fails alone, and stays failed with a corrected build"));
+    }
+
+    private void skip(final Callback callback, final long id)
+    {
+        services.open();
+        run("onSkipped", () -> stateMachine.onSkipped(callback, id));
         services.close();
     }
 
@@ -74,12 +129,19 @@ final class AppliedState
      * Applies the next command of a session, which keeps the reply.
      *
      * @param number that a named sender has given the command; 0 for none.
+     * @return false if it has failed, and changed nothing.
      */
-    void applyCommand(final SessionState session, final long number, final int offset, final int length)
+    boolean applyCommand(final SessionState session, final long number, final int offset, final int length)
     {
-        applyCommand(session.id(), session.lastSequence() + 1, session, offset, length);
+        if (!applyCommand(session.id(), session.lastSequence() + 1, session, offset, length))
+        {
+            session.keep(Verdict.FAILED, entry.index(), 0, number, 0);
+            session.isLastUndecided = true;
+            return false;
+        }
         final int at = session.keep(Verdict.APPLIED, entry.index(), entry.token(), number, reply.length());
         session.replies.buffer().putBytes(at, reply.content, 0, reply.length());
+        return true;
     }
 
     /** Fires a timer, which is no longer pending. */
@@ -89,13 +151,18 @@ final class AppliedState
         services.open();
         try
         {
-            stateMachine.onTimer(header, timerId);
+            if (calls.begin())
+            {
+                stateMachine.onTimer(header, timerId);
+                services.close();
+                return;
+            }
         }
         catch (final Throwable thrown)
         {
-            throw failure("onTimer", entry.index(), entry.term(), thrown);
+            undo("onTimer for timer " + timerId, thrown);
         }
-        services.close();
+        skip(Callback.TIMER, timerId);
     }
 
     /** Applies the leader's decision in the present entry. Returns the number of its events. */
@@ -121,7 +188,7 @@ final class AppliedState
     void applyNewTerm()
     {
         header.from(0, 0, null);
-        change("onNewTerm", () -> stateMachine.onNewTerm(header));
+        change("onNewTerm", Callback.NEW_TERM, entry.term(), () -> stateMachine.onNewTerm(header));
     }
 
     /** Starts the state machine, which may keep the engine's services. */
@@ -131,11 +198,23 @@ final class AppliedState
     }
 
     /** Calls a method of the state machine that may change the state and use the engine's services. */
-    void change(final String name, final Runnable call)
+    void change(final String name, final Callback callback, final long id, final Runnable call)
     {
         services.open();
-        run(name, call);
-        services.close();
+        try
+        {
+            if (calls.begin())
+            {
+                call.run();
+                services.close();
+                return;
+            }
+        }
+        catch (final Throwable thrown)
+        {
+            undo(name, thrown);
+        }
+        skip(callback, id);
     }
 
     /**
@@ -204,9 +283,14 @@ final class AppliedState
     private StateMachineException failure(
         final String call, final long atIndex, final long atTerm, final Throwable thrown)
     {
+        return stop(new StateMachineException(call, atIndex, atTerm, thrown));
+    }
+
+    private StateMachineException stop(final StateMachineException exception)
+    {
         isBlocked = true;
         isInEntry = false;
         services.close();
-        return new StateMachineException(call, atIndex, atTerm, thrown);
+        return exception;
     }
 }

@@ -9,6 +9,7 @@ import io.ukehi.internal.assertion.Invariant;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.Refusal;
 import io.ukehi.raft.Role;
@@ -17,6 +18,7 @@ import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.TableDigests;
 import io.ukehi.statemachine.UnknownEntryTypeException;
 import io.ukehi.statemachine.UnknownRulesException;
 import java.util.function.Supplier;
@@ -125,7 +127,7 @@ public final class CommandApplier
     /** Makes the state machine freeze its state: see {@link StateMachine#onTakeSnapshot()}. */
     public SnapshotTask freeze()
     {
-        Invariant.check(!isBetweenTimers(), "a state is frozen between two entries", state.index);
+        Invariant.check(!isPaused(), "a state is frozen between two entries", state.index);
         return state.get("onTakeSnapshot", state.stateMachine::onTakeSnapshot);
     }
 
@@ -150,6 +152,55 @@ public final class CommandApplier
         return firedBeforePause > 0;
     }
 
+    /** Whether the state is {@linkplain #isBetweenTimers between timers}, or has an {@link #undecidedFailure()}. */
+    public boolean isPaused()
+    {
+        return isBetweenTimers() || null != state.calls.failure();
+    }
+
+    /**
+     * The calls that have failed in the entry at {@link #appliedIndex()}; null if there are none. Nothing more is
+     * applied before {@link #onFailureDecided()}.
+     */
+    public Failure undecidedFailure()
+    {
+        return isBetweenTimers() ? null : state.calls.failure();
+    }
+
+    /** The {@link #undecidedFailure()} is final, so the sender of a failed command may hear of it. */
+    public void onFailureDecided()
+    {
+        final AppliedState.FailedCommand command = state.failedCommand;
+        forgetFailure();
+        if (null != command && null == command.session())
+        {
+            listener.onFailed(command.sessionId(), command.correlationId(), state.index);
+        }
+        else if (null != command)
+        {
+            command.session().isLastUndecided = false;
+            listener.onRepeated(command.session(), command.correlationId());
+        }
+    }
+
+    private void forgetFailure()
+    {
+        state.calls.clear();
+        state.failedCommand = null;
+    }
+
+    /** Decides which calls of the state machine are skipped. */
+    public FailedCalls failedCalls()
+    {
+        return state.calls;
+    }
+
+    /** Sets the watcher of all entries. Before {@link #start()}. */
+    public void watchBy(final EntryWatcher watcher)
+    {
+        state.watcher = watcher;
+    }
+
     /**
      * Drops the timers, and makes the state machine drop its state and load another: see {@link
      * StateMachine#onLoadSnapshot()}.
@@ -157,6 +208,7 @@ public final class CommandApplier
     public SnapshotLoader load()
     {
         timers.clear();
+        forgetFailure();
         firedBeforePause = 0;
         state.services.closing.clear();
         return state.get("onLoadSnapshot", state.stateMachine::onLoadSnapshot);
@@ -212,7 +264,7 @@ public final class CommandApplier
     {
         Invariant.check(started, "an applier is started before it applies");
         Invariant.check(!state.isBlocked, "nothing is applied from within apply, nor after a failure", state.index);
-        if (commitIndex <= state.index)
+        if (commitIndex <= state.index || null != undecidedFailure())
         {
             return 0;
         }
@@ -244,7 +296,7 @@ public final class CommandApplier
      */
     public int query(final DirectBuffer buffer, final int offset, final int length)
     {
-        Invariant.check(started && !state.isBlocked && !isBetweenTimers(),
+        Invariant.check(started && !state.isBlocked && !isPaused(),
             "a state is asked between two commands", state.index);
         return state.query(buffer, offset, length) ? state.reply.length() : UNSUPPORTED;
     }
@@ -330,15 +382,46 @@ public final class CommandApplier
     /** Digest of the replicated state at {@link #appliedIndex()}; 0 if there is none, also between timers. */
     public long stateDigest()
     {
-        final long digest = isBetweenTimers() ? 0 : state.get("stateDigest", state.stateMachine::stateDigest);
+        final long digest = isBetweenTimers() ? 0 : machineDigest();
         return 0 == digest ? 0 : digest + engineDigest();
     }
 
     /** Digest of what the engine keeps beside the state machine: sessions, messages, timers and keys. */
     public long engineDigest()
     {
-        final long ofTimers = decider().isInForce() ? 0 : timers.digest();
-        return sessions.digest() + pushes.digest() + ofTimers + keys.digest();
+        return sessions.digest() + pushes.digest() + timersDigest() + keys.digest();
+    }
+
+    /** Digest of the timers; 0 if the members may have different ones. */
+    public long timersDigest()
+    {
+        return decider().isInForce() ? 0 : timers.digest();
+    }
+
+    /** As {@link StateMachine#stateDigest()}. */
+    public long machineDigest()
+    {
+        try
+        {
+            return state.stateMachine.stateDigest();
+        }
+        catch (final Throwable thrown)
+        {
+            throw state.failure("stateDigest", thrown);
+        }
+    }
+
+    /** As {@link StateMachine#tableDigests}. */
+    public void tableDigests(final TableDigests digests)
+    {
+        try
+        {
+            state.stateMachine.tableDigests(digests);
+        }
+        catch (final Throwable thrown)
+        {
+            throw state.failure("tableDigests", thrown);
+        }
     }
 
     /** As {@link StateMachine#stateSize()}. */
@@ -424,8 +507,9 @@ public final class CommandApplier
                 state.applyNewTerm();
             }
             sessionApplier.onEntryEnd();
+            state.watcher.onEntry(state.index);
             // One short command can change much of a frozen state.
-            if (isWaitingForSnapshot() || isWaitingForReader())
+            if (isWaitingForSnapshot() || isWaitingForReader() || null != state.calls.failure())
             {
                 timersLeft = 0;
             }
@@ -465,6 +549,11 @@ public final class CommandApplier
         Invariant.check(Long.compareUnsigned(cursor.token(), state.token) >= 0,
             "tokens never fall", cursor.token(), state.token);
 
+        if (EntryType.isOfChecks(cursor.type()))
+        {
+            applyOfChecks();
+            return;
+        }
         sessionApplier.onTime();
         final int type = cursor.type();
         if (CommandLayout.hasCommand(type) || EntryType.COMMAND == type || EntryType.TIMER == type ||
@@ -500,6 +589,20 @@ public final class CommandApplier
             case EntryType.DECISION -> applyDecision();
             default -> throw new UnknownEntryTypeException(index, cursor.term(), type);
         }
+    }
+
+    /** A failure has had its effect before, at the entry that it names. */
+    private void applyOfChecks()
+    {
+        state.onEntryDone();
+        final boolean mayGoOn = switch (cursor.type())
+        {
+            case EntryType.CHECK -> state.watcher.onCheck(state.index);
+            case EntryType.CHECK_RESULT ->
+                state.watcher.onResult(cursor.buffer(), cursor.payloadOffset(), cursor.payloadLength());
+            default -> true;
+        };
+        timersLeft = mayGoOn ? timersLeft : 0;
     }
 
     private static int minPayloadLength(final int type)
@@ -582,7 +685,11 @@ public final class CommandApplier
 
     private void apply(final long sessionId, final long correlationId, final int offset, final int length)
     {
-        state.applyCommand(sessionId, correlationId, null, offset, length);
+        if (!state.applyCommand(sessionId, correlationId, null, offset, length))
+        {
+            state.onCommandSkipped();
+            return;
+        }
         state.onEntryDone();
         listener.onApplied(state.header, state.reply.content, 0, state.reply.length());
     }

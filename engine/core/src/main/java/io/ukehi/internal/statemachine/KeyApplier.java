@@ -10,6 +10,7 @@ import io.ukehi.internal.raft.EntryCursor;
  * <pre>
  *   the table has                     a command                            a request to settle
  *   the key, applied                  REPEATED; KEY_REUSED if it differs   REPEATED
+ *   the key, failed                   FAILED; KEY_REUSED if it differs     KEY_BARRED
  *   the key, barred                   the verdict of the bar               the verdict of the bar
  *   neither the key nor room for it   KEYS_FULL                            KEYS_FULL
  *   room                              APPLIED                              bars it: KEY_BARRED or KEY_FORGOTTEN
@@ -32,7 +33,7 @@ final class KeyApplier
         this.state = state;
     }
 
-    /** Returns whether the state machine has got the command, which begins after so many bytes of the payload. */
+    /** Returns whether the state machine has applied the command, which follows so many bytes of the payload. */
     boolean applyCommand(final SessionState session, final int headLength)
     {
         final int offset = cursor.payloadOffset() + headLength;
@@ -42,9 +43,14 @@ final class KeyApplier
         final long record = find(session, CommandLayout.KEY_OFFSET, headLength);
         if (KeyTable.NONE != record)
         {
-            if (Verdict.APPLIED == table.verdict(record) && commandHash != table.commandHash(record))
+            final boolean hasFailed = Verdict.FAILED == table.verdict(record);
+            if ((hasFailed || Verdict.APPLIED == table.verdict(record)) && commandHash != table.commandHash(record))
             {
                 session.keepRefusal(Verdict.KEY_REUSED, 0);
+            }
+            else if (hasFailed)
+            {
+                session.keep(Verdict.FAILED, table.index(record), 0, 0, 0);
             }
             else
             {
@@ -58,9 +64,9 @@ final class KeyApplier
             return false;
         }
 
-        state.applyCommand(session, 0, offset, length);
-        add(Verdict.APPLIED, commandHash, state.reply.length());
-        return true;
+        final boolean isApplied = state.applyCommand(session, 0, offset, length);
+        add(isApplied ? Verdict.APPLIED : Verdict.FAILED, commandHash, state.reply.length());
+        return isApplied;
     }
 
     void settle(final SessionState session)
@@ -118,7 +124,8 @@ final class KeyApplier
         }
         else
         {
-            session.keepRefusal(table.verdict(record), 0);
+            final Verdict verdict = table.verdict(record);
+            session.keepRefusal(Verdict.FAILED == verdict ? Verdict.KEY_BARRED : verdict, 0);
         }
     }
 }

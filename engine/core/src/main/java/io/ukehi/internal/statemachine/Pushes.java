@@ -275,7 +275,7 @@ public final class Pushes
     }
 
     /** A number that is equal for equal content, and very likely different otherwise; 0 before the first message. */
-    long digest()
+    public long digest()
     {
         return mayBeUnequal ? 0 : digest;
     }

@@ -51,12 +51,6 @@ public final class ReplyMemory
         trimAbove = limit;
     }
 
-    /** Whether all members are of a version that has this limit. */
-    boolean isAgreed()
-    {
-        return Long.MAX_VALUE != agreedLimit;
-    }
-
     /** The lower of the two limits. */
     public long limit()
     {

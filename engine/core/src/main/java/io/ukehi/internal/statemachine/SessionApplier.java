@@ -5,8 +5,10 @@ import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.codecs.entry.SessionKeepAliveEntryDecoder;
 import io.ukehi.codecs.entry.SessionOpenEntryDecoder;
 import io.ukehi.internal.assertion.CoverageMark;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.ClientIdentity;
 import io.ukehi.statemachine.SessionEnd;
 import org.agrona.DirectBuffer;
@@ -100,8 +102,8 @@ final class SessionApplier
 
     private void tell(final SessionState session, final SessionEnd reason)
     {
-        state.change(
-            "onSessionClosed", () -> state.stateMachine.onSessionClosed(session.id(), cursor.clusterTimeNs(), reason));
+        state.change("onSessionClosed", Callback.SESSION_CLOSED, session.id(),
+            () -> state.stateMachine.onSessionClosed(session.id(), cursor.clusterTimeNs(), reason));
     }
 
     void applyOpen()
@@ -164,8 +166,8 @@ final class SessionApplier
             session.owner = owner;
             final SessionState overtaken =
                 null == claim ? null : sessions.senders().take(claim, session, cursor.clusterTimeNs());
-            state.change(
-                "onSessionOpened", () -> state.stateMachine.onSessionOpened(session.id(), cursor.clusterTimeNs()));
+            state.change("onSessionOpened", Callback.SESSION_OPENED, session.id(),
+                () -> state.stateMachine.onSessionOpened(session.id(), cursor.clusterTimeNs()));
             if (null != overtaken)
             {
                 listener.onOvertaken(overtaken);
@@ -237,7 +239,8 @@ final class SessionApplier
         final boolean isNext = sequence == session.lastSequence() + 1;
         final boolean hasMemory =
             sessions.memory().hasRoomAfter(session) || ReplyMemory.isExempt(cursor.type(), session);
-        if (sequence <= session.lastSequence() && Sessions.isRelease(cursor) && sessions.memory().isAgreed())
+        if (sequence <= session.lastSequence() && Sessions.isRelease(cursor) &&
+            ClusterVersion.hasReplyReleases(state.agreed))
         {
             // There may be many, and only older versions need the list of skipped commands to tell them from commands.
             state.onEntryDone();
@@ -300,14 +303,17 @@ final class SessionApplier
         {
             state.onEntryDone();
         }
-        listener.onRepeated(session, session.lastSequence());
+        if (!session.isLastUndecided)
+        {
+            listener.onRepeated(session, session.lastSequence());
+        }
     }
 
-    /** Returns true, because the state machine has got the command. */
+    /** Returns whether the state machine has applied the command. */
     private boolean applyPlain(final SessionState session, final long number, final int headLength)
     {
-        state.applyCommand(session, number, cursor.payloadOffset() + headLength, cursor.payloadLength() - headLength);
-        return true;
+        return state.applyCommand(
+            session, number, cursor.payloadOffset() + headLength, cursor.payloadLength() - headLength);
     }
 
     private long numberInEntry()
@@ -315,7 +321,7 @@ final class SessionApplier
         return cursor.buffer().getLong(cursor.payloadOffset() + CommandLayout.BLOCK_LENGTH, LITTLE_ENDIAN);
     }
 
-    /** Returns whether the state machine has got the command. */
+    /** Returns whether the state machine has applied the command. */
     private boolean applyNumbered(final SessionState session, final long number, final int headLength)
     {
         if (null == session.sender || number <= session.sender.lastNumber)

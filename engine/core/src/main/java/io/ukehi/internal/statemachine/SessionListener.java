@@ -62,4 +62,12 @@ public interface SessionListener
     default void onUnknownSession(final long sessionId, final long sequence)
     {
     }
+
+    /**
+     * A command without a session has failed on a majority, and has changed nothing. For a command of a session,
+     * {@link #onRepeated} comes instead, with {@link Verdict#FAILED}.
+     */
+    default void onFailed(final long sessionId, final long correlationId, final long index)
+    {
+    }
 }

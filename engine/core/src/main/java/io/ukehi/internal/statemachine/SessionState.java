@@ -43,6 +43,8 @@ public final class SessionState
     /** The name that it holds; null if it holds none. */
     SenderState sender;
     boolean isOvertaken;
+    /** Whether the last command has failed, and no majority has confirmed that yet. Neither replicated nor stored. */
+    boolean isLastUndecided;
     private byte[] ownerName;
     private long lastSequence;
     private long firstUnanswered = 1;
@@ -189,7 +191,7 @@ public final class SessionState
     /** Whether the session has the reply to a command. */
     public boolean hasReply(final long sequence)
     {
-        return replies.contains(sequence);
+        return replies.contains(sequence) && !(isLastUndecided && sequence == lastSequence);
     }
 
     /** Index of a command with a kept reply. */

@@ -16,7 +16,9 @@ public enum Verdict
     /** Its key is new, and the table has no room. */
     KEYS_FULL(5),
     /** Its number is not above the sender's last one. */
-    NUMBER_USED(6);
+    NUMBER_USED(6),
+    /** The state machine has thrown and undone it, or an operator has passed over it; or so for its key before. */
+    FAILED(7);
 
     private static final Verdict[] BY_CODE = new Verdict[values().length];
 

@@ -145,7 +145,8 @@ class SnapshotDigestsTest
     {
         raft.digests().onTaken(100, 7);
         raft.step(snapshotDigest(2, 0, 100, 8));
-        raft.digests().onLoaded(200, 9);
+        raft.digests().onLoaded();
+        raft.digests().onTaken(200, 9);
         assertTrue(raft.digests().isDisputed());
         raft.step(snapshotDigest(3, 0, 100, 8));
         raft.step(snapshotDigest(3, 0, 200, 9));

@@ -28,6 +28,7 @@ public final class KeptReply
             case KEY_FORGOTTEN -> ReplyCode.REJECTED_KEY_FORGOTTEN;
             case KEYS_FULL -> ReplyCode.REJECTED_KEYS_FULL;
             case NUMBER_USED -> ReplyCode.REJECTED_NUMBER_USED;
+            case FAILED -> ReplyCode.FAILED;
         };
         index = session.replyIndex(sequence);
         token = session.replyToken(sequence);
@@ -58,7 +59,7 @@ public final class KeptReply
     /** Whether a session keeps the replies with a code. Any other code asks the client to send its command again. */
     static boolean isKept(final ReplyCode code)
     {
-        return ReplyCode.COMMITTED == code || ReplyCode.COMMITTED_WITH_NUMBER == code ||
+        return ReplyCode.COMMITTED == code || ReplyCode.COMMITTED_WITH_NUMBER == code || ReplyCode.FAILED == code ||
             code.value() >= ReplyCode.REPEATED.value() && code.value() <= ReplyCode.REJECTED_NUMBER_USED.value();
     }
 }

@@ -4,6 +4,8 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.ukehi.codecs.peer.AckDecoder;
 import io.ukehi.codecs.peer.AppendDecoder;
+import io.ukehi.codecs.peer.CheckReportDecoder;
+import io.ukehi.codecs.peer.DigestTrailDecoder;
 import io.ukehi.codecs.peer.Flag;
 import io.ukehi.codecs.peer.HeartbeatDecoder;
 import io.ukehi.codecs.peer.IntroductionDecoder;
@@ -89,6 +91,8 @@ public final class PeerAdapter implements FragmentHandler
     private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
     private final SnapshotDigestDecoder snapshotDigest = new SnapshotDigestDecoder();
     private final SnapshotStatusDecoder snapshotStatus = new SnapshotStatusDecoder();
+    private final CheckReportDecoder checkReport = new CheckReportDecoder();
+    private final DigestTrailDecoder digestTrail = new DigestTrailDecoder();
 
     /** @param senderIds nodes whose messages are accepted. This node's own id is ignored. */
     public PeerAdapter(
@@ -156,7 +160,7 @@ public final class PeerAdapter implements FragmentHandler
         final int blockLength = envelope.blockLength();
         final int templateId = envelope.templateId();
         // Frames have their own checksums, which the reader checks.
-        final int coveredLength = hasBody(templateId) ? HEADER_LENGTH + blockLength : length;
+        final int coveredLength = hasCheckedBody(templateId) ? HEADER_LENGTH + blockLength : length;
         final DropReason fault = envelope.check(buffer, offset, coveredLength);
         if (null != fault)
         {
@@ -180,7 +184,8 @@ public final class PeerAdapter implements FragmentHandler
         {
             return DropReason.UNKNOWN_SENDER;
         }
-        message.type = TYPES[templateId - 1];
+        // The types have the order of their templates, and an introduction has no type.
+        message.type = TYPES[templateId - (templateId < IntroductionDecoder.TEMPLATE_ID ? 1 : 2)];
         message.term = buffer.getLong(blockOffset + TERM_OFFSET, MessageHeaderDecoder.BYTE_ORDER);
         message.body(buffer, blockOffset + blockLength, 0);
         if (!decode(buffer, blockOffset, blockLength, envelope.version()))
@@ -198,6 +203,12 @@ public final class PeerAdapter implements FragmentHandler
     }
 
     private static boolean hasBody(final int templateId)
+    {
+        return hasCheckedBody(templateId) ||
+            CheckReportDecoder.TEMPLATE_ID == templateId || DigestTrailDecoder.TEMPLATE_ID == templateId;
+    }
+
+    private static boolean hasCheckedBody(final int templateId)
     {
         return AppendDecoder.TEMPLATE_ID == templateId || RepairReplyDecoder.TEMPLATE_ID == templateId ||
             SnapshotOfferDecoder.TEMPLATE_ID == templateId || SnapshotChunkDecoder.TEMPLATE_ID == templateId;
@@ -253,6 +264,8 @@ public final class PeerAdapter implements FragmentHandler
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case SnapshotDigestDecoder.TEMPLATE_ID -> SnapshotDigestDecoder.BLOCK_LENGTH;
             case SnapshotStatusDecoder.TEMPLATE_ID -> SnapshotStatusDecoder.BLOCK_LENGTH;
+            case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.BLOCK_LENGTH;
+            case DigestTrailDecoder.TEMPLATE_ID -> DigestTrailDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
             default -> Envelope.UNKNOWN;
         };
@@ -340,12 +353,28 @@ public final class PeerAdapter implements FragmentHandler
             }
             case READ_INDEX_REQUEST, READ_INDEX_REPLY, REPAIR_REQUEST, REPAIR_REPLY ->
                 decodeRequestOrReply(buffer, offset, blockLength, version);
+            case CHECK_REPORT -> decode(checkReport.wrap(buffer, offset, blockLength, version));
+            case DIGEST_TRAIL -> decode(digestTrail.wrap(buffer, offset, blockLength, version));
             default ->
             {
                 return decodeSnapshotMessage(buffer, offset, blockLength, version);
             }
         }
         return true;
+    }
+
+    private void decode(final CheckReportDecoder report)
+    {
+        message.commitIndex = report.commitIndex();
+        message.index = report.wantedIndex();
+        message.length = report.length();
+    }
+
+    private void decode(final DigestTrailDecoder trail)
+    {
+        message.fromIndex = trail.fromIndex();
+        message.toIndex = trail.toIndex();
+        message.length = trail.length();
     }
 
     private void decodeRequestOrReply(
@@ -383,7 +412,7 @@ public final class PeerAdapter implements FragmentHandler
         }
     }
 
-    /** As {@link #decode}. */
+    /** Returns false if a field has a value that this version does not know. */
     private boolean decodeSnapshotMessage(
         final DirectBuffer buffer, final int offset, final int blockLength, final int version)
     {

@@ -3,6 +3,8 @@ package io.ukehi.internal.transport;
 import io.ukehi.codecs.peer.AckEncoder;
 import io.ukehi.codecs.peer.AckKind;
 import io.ukehi.codecs.peer.AppendEncoder;
+import io.ukehi.codecs.peer.CheckReportEncoder;
+import io.ukehi.codecs.peer.DigestTrailEncoder;
 import io.ukehi.codecs.peer.Flag;
 import io.ukehi.codecs.peer.HeartbeatEncoder;
 import io.ukehi.codecs.peer.IntroductionEncoder;
@@ -73,6 +75,8 @@ public final class PeerPublisher implements PeerSender
     private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
     private final SnapshotDigestEncoder snapshotDigest = new SnapshotDigestEncoder();
     private final SnapshotStatusEncoder snapshotStatus = new SnapshotStatusEncoder();
+    private final CheckReportEncoder checkReport = new CheckReportEncoder();
+    private final DigestTrailEncoder digestTrail = new DigestTrailEncoder();
 
     public PeerPublisher(final long clusterId, final int groupId, final int nodeId, final PeerLink link)
     {
@@ -99,7 +103,7 @@ public final class PeerPublisher implements PeerSender
         };
         final int blockLength = encode(message);
         final long beginNs = Stage.nowNs();
-        final int length = seal(blockLength);
+        final int length = seal(blockLength, message, PeerLink.Lane.CONTROL == lane ? message.length : 0);
         final boolean isSent = link.offer(
             message.peerId, lane, buffer, 0, length, 0 == message.length ? null : message.body, message.offset,
             message.length);
@@ -174,8 +178,30 @@ public final class PeerPublisher implements PeerSender
                 .framesLength(message.length)
                 .reserved(0)
                 .sbeBlockLength();
-            default -> encodeSnapshotMessage(message);
+            case CHECK_REPORT -> encodeCheckReport(message);
+            case DIGEST_TRAIL -> encodeDigestTrail(message);
+            case SNAPSHOT_OFFER, SNAPSHOT_CHUNK, SNAPSHOT_STATUS, SNAPSHOT_DIGEST -> encodeSnapshotMessage(message);
         };
+    }
+
+    private int encodeCheckReport(final Message message)
+    {
+        return checkReport.wrapAndApplyHeader(buffer, 0, header)
+            .commitIndex(message.commitIndex)
+            .wantedIndex(message.index)
+            .length(message.length)
+            .reserved(0)
+            .sbeBlockLength();
+    }
+
+    private int encodeDigestTrail(final Message message)
+    {
+        return digestTrail.wrapAndApplyHeader(buffer, 0, header)
+            .fromIndex(message.fromIndex)
+            .toIndex(message.toIndex)
+            .length(message.length)
+            .reserved(0)
+            .sbeBlockLength();
     }
 
     private int encodeSnapshotMessage(final Message message)
@@ -257,13 +283,17 @@ public final class PeerPublisher implements PeerSender
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);
     }
 
-    /** Completes and seals the header and block of a message. Returns their length. */
-    private int seal(final int blockLength)
+    /**
+     * Completes and seals the header and block of a message. Returns their length.
+     *
+     * @param bodyLength bytes of the body that the seal covers, because they have no checksum of their own.
+     */
+    private int seal(final int blockLength, final Message message, final int bodyLength)
     {
         final int length = HEADER_LENGTH + blockLength;
         buffer.putLong(length - SPEAKER_LENGTH, identity, MessageHeaderEncoder.BYTE_ORDER);
         buffer.putLong(length - RUN_LENGTH, runId, MessageHeaderEncoder.BYTE_ORDER);
-        seal.seal(buffer, 0, length, null, 0, 0);
+        seal.seal(buffer, 0, length, 0 == bodyLength ? null : message.body, message.offset, bodyLength);
         return length;
     }
 }

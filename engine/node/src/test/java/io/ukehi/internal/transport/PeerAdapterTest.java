@@ -254,7 +254,11 @@ class PeerAdapterTest extends PeerMessageTest
             final byte[] message = message(template);
             for (int length = 0; length < message.length; length++)
             {
-                expectDropAsIs(DropReason.TOO_SHORT, Arrays.copyOf(message, length));
+                // The checksum of these covers the body, so it is the first to show that a part is missing.
+                final boolean isInSealedBody = PeerMessageSamples.hasBody(template) &&
+                    !PeerMessageSamples.hasFrames(template) && length >= PeerMessageSamples.REPAIR_COVERED;
+                expectDropAsIs(
+                    isInSealedBody ? DropReason.BAD_CHECKSUM : DropReason.TOO_SHORT, Arrays.copyOf(message, length));
             }
         }
         assertEquals(List.of(), handler.lines);

@@ -30,7 +30,8 @@ final class PeerMessageSamples
     static final int SNAPSHOT_CHUNK = 12;
     /** Every message there is. */
     static final int[] TEMPLATES = {
-        1, 2, APPEND, 4, 5, 6, 7, 8, 9, REPAIR_REPLY, SNAPSHOT_OFFER, SNAPSHOT_CHUNK, 13, 14};
+        1, 2, APPEND, 4, 5, 6, 7, 8, 9, REPAIR_REPLY, SNAPSHOT_OFFER, SNAPSHOT_CHUNK, 13, 14, 16, 17};
+    private static final int INTRODUCTION = 15;
     /** Length of what an append's checksum covers. */
     static final int APPEND_COVERED = 96;
     /** Length of what a repair's checksum covers. */
@@ -55,7 +56,9 @@ final class PeerMessageSamples
         entry(Message.Type.SNAPSHOT_OFFER, List.of("attempt")),
         entry(Message.Type.SNAPSHOT_CHUNK, List.of("attempt", "chunk")),
         entry(Message.Type.SNAPSHOT_STATUS, List.of("snapshotStatus", "attempt", "index", "chunk", "chunkLimit")),
-        entry(Message.Type.SNAPSHOT_DIGEST, List.of("index", "digest")));
+        entry(Message.Type.SNAPSHOT_DIGEST, List.of("index", "digest")),
+        entry(Message.Type.CHECK_REPORT, List.of("commitIndex", "index")),
+        entry(Message.Type.DIGEST_TRAIL, List.of("fromIndex", "toIndex")));
 
     private PeerMessageSamples()
     {
@@ -66,6 +69,12 @@ final class PeerMessageSamples
     {
         return APPEND == template || REPAIR_REPLY == template ||
             SNAPSHOT_OFFER == template || SNAPSHOT_CHUNK == template;
+    }
+
+    /** Whether a message has any data after its block. */
+    static boolean hasBody(final int template)
+    {
+        return hasFrames(template) || template > INTRODUCTION;
     }
 
     /** What a node in its third run says of itself. */
@@ -162,14 +171,14 @@ final class PeerMessageSamples
     static String sendRandom(final PeerSender sender, final int template, final Random random)
     {
         final Message message = new Message();
-        message.type = Message.Type.values()[template - 1];
+        message.type = Message.Type.values()[template - (template < INTRODUCTION ? 1 : 2)];
         message.peerId = TO_ID;
         message.term = random.nextLong();
         for (final Field field : fieldsOf(message))
         {
             set(field, message, random);
         }
-        if (hasFrames(template))
+        if (hasBody(template))
         {
             final byte[] frames = randomFrames(random);
             final UnsafeBuffer log = new UnsafeBuffer(new byte[1000]);

@@ -36,6 +36,7 @@ public final class EchoStateMachine implements StateMachine
     private final int steps;
     private Services services;
     private long count;
+    private boolean hasDigest;
     /** Written so that the computation is not left out. */
     private long digest;
 
@@ -56,6 +57,25 @@ public final class EchoStateMachine implements StateMachine
     public long stateSize()
     {
         return STATE_SIZE;
+    }
+
+    /** Version 1 has a digest, so that measurements include the checks. */
+    @Override
+    public int rulesVersion()
+    {
+        return 1;
+    }
+
+    @Override
+    public void onRulesVersion(final int version)
+    {
+        hasDigest = version >= 1;
+    }
+
+    @Override
+    public long stateDigest()
+    {
+        return hasDigest ? count + 1 : 0;
     }
 
     /** Whether a command has the {@link #COUNT_STAMP}. */

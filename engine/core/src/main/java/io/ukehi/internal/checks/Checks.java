@@ -1,0 +1,315 @@
+package io.ukehi.internal.checks;
+
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.ClusterVersion;
+import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.Message;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.internal.statemachine.EntryWatcher;
+import org.agrona.DirectBuffer;
+
+/**
+ * Makes sure that a member does with the log what a majority has done with it, now or at any earlier time.
+ * <pre>
+ *   commands ... CHECK ... CHECK_RESULT ... a command that throws ... FAILURE ...
+ *                  |            ^                     |                  ^
+ *                  +-- reports -+                     +----- reports ----+
+ * </pre>
+ * Each member takes its digests at a check, and reports them. The leader records those of a majority, and each member
+ * that applies the check compares, also in a replay. A call that throws is reported and recorded in the same way.
+ * <ol>
+ *   <li>Only what a majority has reported is recorded, so a wrong leader cannot stop the others ({@link Tally}).</li>
+ *   <li>A member that differs from a result stops. At a start it passes all results of its log before it takes part.
+ *   A snapshot waits for the next result, so the earlier build can always start again.</li>
+ *   <li>The state decides. Other replies are only reported ({@link Comparison}).</li>
+ *   <li>A call that has failed stays failed ({@link Failures}).</li>
+ * </ol>
+ * Entries after the last result are not protected yet. Nothing is appended or sent before all members can read it.
+ * <p>
+ * This class connects the parts. Duty-cycle thread; allocates only for a difference or a failure.
+ */
+public final class Checks implements EntryWatcher
+{
+    private final int memberId;
+    private final Raft raft;
+    private final RaftLog log;
+    private final CommandApplier applier;
+    private final CheckPolicy policy;
+    private final Reports reports;
+    private final Digester digester;
+    private final Trail trail;
+    private final Comparison comparison;
+    private final Failures failures;
+    private final Recorder recorder;
+    private final Digests result = new Digests();
+
+    private long nowNs;
+    private boolean isReplaying = true;
+    /** The first commit index that this member has heard from a leader; 0 before that. */
+    private long catchUpIndex;
+    /** A commit index of the leader that this member's log has reached, and the next one that it must reach. */
+    private long reachedIndex;
+    private long soughtIndex;
+
+    public Checks(
+        final int memberId,
+        final Raft raft,
+        final RaftLog log,
+        final CommandApplier applier,
+        final CheckPolicy policy,
+        final CheckListener listener)
+    {
+        this.memberId = memberId;
+        this.raft = raft;
+        this.log = log;
+        this.applier = applier;
+        this.policy = policy;
+        reports = new Reports(raft, memberId);
+        digester = new Digester(applier, policy, reports.own.digests);
+        trail = new Trail(raft);
+        comparison = new Comparison(memberId, raft, policy, digester, trail, reports.own.digests, listener);
+        failures = new Failures(memberId, raft, log, applier, policy, reports, comparison, listener);
+        recorder = new Recorder(raft, policy, reports, digester, applier.failedCalls());
+        applier.failedCalls().follow(raft.findings(), policy.skipped());
+        applier.watchBy(this);
+        raft.checkMessages(this::onMessage);
+    }
+
+    /** The state machine has started. */
+    public void start()
+    {
+        if (policy.isOn() && digester.findTables())
+        {
+            trail.keep();
+            onEntry(0);
+        }
+    }
+
+    /** A snapshot has replaced the state. No check may have covered it, so the member asks for one. */
+    public void onLoaded(final long index, final boolean hasDigest)
+    {
+        digester.onLoaded(hasDigest);
+        comparison.onLoaded(index);
+        failures.onLoaded(index);
+        onEntry(index);
+        if (hasDigest && policy.isOn())
+        {
+            reports.want(index + 1);
+        }
+    }
+
+    public void onCycle(final long newNowNs, final boolean isInReplay)
+    {
+        nowNs = newNowNs;
+        isReplaying = isInReplay;
+    }
+
+    private void onMessage(final Message message)
+    {
+        if (Message.Type.DIGEST_TRAIL == message.type)
+        {
+            trail.onSamples(message);
+            return;
+        }
+        reports.onReport(message);
+        comparison.withMember(message.peerId, reports.of(message.peerId).digests, nowNs);
+    }
+
+    @Override
+    public void onReply(final DirectBuffer reply, final int length)
+    {
+        digester.onReply(reply, length);
+    }
+
+    @Override
+    public void onEntry(final long index)
+    {
+        if (trail.isKept())
+        {
+            trail.add(index, applier.machineDigest() + applier.timersDigest() + applier.pushes().digest());
+        }
+    }
+
+    @Override
+    public boolean onCheck(final long index)
+    {
+        comparison.onCheck(index);
+        if (digester.isSlow() && index < raft.findings().result().index())
+        {
+            digester.leaveOut();
+            return true;
+        }
+        digester.take(index);
+        if (digester.isSlow())
+        {
+            // The other members are as busy, so their silence is no reason for an election.
+            raft.listening().onCommand();
+        }
+        reports.onChanged();
+        comparison.withResult(raft.findings().result(), isReplaying, nowNs);
+        for (final int id : raft.configuration().members())
+        {
+            if (id != memberId)
+            {
+                comparison.withMember(id, reports.of(id).digests, nowNs);
+            }
+        }
+        return !comparison.isWrong();
+    }
+
+    @Override
+    public boolean onResult(final DirectBuffer buffer, final int offset, final int length)
+    {
+        result.read(buffer, offset, length);
+        comparison.withResult(result, isReplaying, nowNs);
+        return !comparison.isWrong();
+    }
+
+    /** The last entry that may be applied in this cycle, at most the commit index. */
+    public long applyTo()
+    {
+        return comparison.isWrong() ? applier.appliedIndex() : Math.min(failures.applyTo(), knownIndex());
+    }
+
+    /**
+     * The last committed entry of which this member would know a recorded failure. The record follows the entry, so a
+     * member that is behind waits until it has a later result, or all that the leader had committed.
+     */
+    private long knownIndex()
+    {
+        final long commitIndex = raft.commitIndex();
+        final long leaderIndex = raft.leaderCommitIndex();
+        catchUpIndex = 0 == catchUpIndex ? leaderIndex : catchUpIndex;
+        // A member with a full disk gets further entries only after a snapshot.
+        if (commitIndex >= leaderIndex || !areAgreed() || log.isFull())
+        {
+            reachedIndex = commitIndex;
+        }
+        else if (commitIndex >= soughtIndex)
+        {
+            reachedIndex = Math.max(reachedIndex, soughtIndex);
+            soughtIndex = leaderIndex;
+        }
+        return Math.min(commitIndex, Math.max(reachedIndex, raft.findings().result().index()));
+    }
+
+    /**
+     * Does the work of a cycle, after committed entries were applied and before any query is answered.
+     *
+     * @return work done.
+     * @throws DifferentStateException if this member has departed from what the log records.
+     */
+    public int doWork()
+    {
+        int workCount = comparison.isWrong() ? 0 : failures.doWork(isReplaying, nowNs);
+        if (!failures.isContradicted())
+        {
+            comparison.withResult(raft.findings().result(), isReplaying, nowNs);
+        }
+        if (!isReplaying && areAgreed())
+        {
+            workCount += failures.isContradicted() ? 0 : reports.doWork(nowNs);
+            workCount += recorder.doWork(nowNs);
+        }
+        comparison.doWork(nowNs);
+        return workCount;
+    }
+
+    /** Time until the next deadline, in nanoseconds; {@link Long#MAX_VALUE} if there is none. */
+    public long untilNs()
+    {
+        return !areAgreed() ? Long.MAX_VALUE :
+            Math.max(0, Math.min(comparison.untilNs(nowNs), Math.min(reports.untilNs(nowNs), recorder.untilNs(nowNs))));
+    }
+
+    /** Whether all members can read the entries and messages of checks. */
+    public boolean areAgreed()
+    {
+        return ClusterVersion.hasChecks(raft.configuration());
+    }
+
+    /** Whether this member's settings let it compare its state. */
+    public boolean areOn()
+    {
+        return policy.isOn();
+    }
+
+    /**
+     * Asks the leader to check the present state soon.
+     *
+     * @return the {@link #verifiedIndex()} that covers it; 0 if no check can.
+     */
+    public long verify()
+    {
+        final long index = areAgreed() && digester.hasDigest() ? applier.failedCalls().changedIndex() : 0;
+        if (index > comparison.verifiedIndex)
+        {
+            reports.want(index);
+        }
+        return index;
+    }
+
+    /** The last check at which this member had the recorded state; 0 if there was none since its start. */
+    public long verifiedIndex()
+    {
+        return comparison.verifiedIndex;
+    }
+
+    /** Whether the member waits for a majority to decide about a failed call. */
+    public boolean isWaitingForMajority()
+    {
+        return failures.isWaiting();
+    }
+
+    /** Whether the log contradicts this member's state, so that the member is about to stop. */
+    public boolean isWrong()
+    {
+        return comparison.isWrong() || failures.isContradicted();
+    }
+
+    /** Whether the member catches up after its start, and has yet to pass a result that is in its log. */
+    public boolean isVerifying()
+    {
+        return policy.isOn() && applier.appliedIndex() < Math.min(catchUpIndex, raft.findings().result().index());
+    }
+
+    /** Whether the state may be shown to anybody now. */
+    public boolean isReadable()
+    {
+        return !applier.isPaused() && !isWrong() && !isVerifying();
+    }
+
+    /** Whether members have different states, by checks or by snapshots, and no majority has one of them. */
+    public boolean isDisputed()
+    {
+        return comparison.isDisputed(nowNs) || raft.digests().isDisputed();
+    }
+
+    /** Whether the operator has accepted a difference since the last call. A snapshot makes the setting needless. */
+    public boolean pollAccepted()
+    {
+        final boolean hasAccepted = comparison.hasAccepted;
+        comparison.hasAccepted = false;
+        return hasAccepted;
+    }
+
+    /** How often this member has found that its state differs from another member's or from the recorded one. */
+    public long stateDifferenceCount()
+    {
+        return comparison.stateDifferences;
+    }
+
+    /** The number of checks at which only the replies differed. */
+    public long replyDifferenceCount()
+    {
+        return comparison.replyDifferences;
+    }
+
+    /** The number of entries with failed or skipped calls since the replay. */
+    public long failureCount()
+    {
+        return failures.count;
+    }
+}

@@ -1,0 +1,147 @@
+package io.ukehi.internal.checks;
+
+import io.ukehi.internal.checksum.XxHash64;
+import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.Digests.Part;
+import io.ukehi.internal.statemachine.CommandApplier;
+import io.ukehi.statemachine.TableDigests;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/** Takes this member's digests at a check, and measures how long the state machine needs for its own. */
+final class Digester implements TableDigests
+{
+    /** A digest that takes longer would make a replay with many checks slow. */
+    private static final long SLOW_NS = 100_000;
+    private static final long UNKNOWN = 0;
+    private static final long NO_REPLIES = 1;
+
+    private final CommandApplier applier;
+    private final CheckPolicy policy;
+    private final Digests digests;
+    private final BitSet tables = new BitSet();
+
+    /** Of the replies since the last check. */
+    private long replies;
+    private boolean hasDigest;
+    private long lastCostNs;
+    private long costBeforeNs;
+
+    /** @param digests which this class fills. */
+    Digester(final CommandApplier applier, final CheckPolicy policy, final Digests digests)
+    {
+        this.applier = applier;
+        this.policy = policy;
+        this.digests = digests;
+        this.replies = policy.isOn() ? NO_REPLIES : UNKNOWN;
+    }
+
+    /** Whether the state machine has tables, and so a digest that costs next to nothing. Before the first check. */
+    boolean findTables()
+    {
+        applier.tableDigests(this);
+        digests.reset(0);
+        return !tables.isEmpty();
+    }
+
+    void onReply(final DirectBuffer reply, final int length)
+    {
+        if (UNKNOWN != replies)
+        {
+            replies = XxHash64.hash(reply, 0, length, replies) | 1;
+        }
+    }
+
+    /** A snapshot has replaced the state. */
+    void onLoaded(final boolean isWithDigest)
+    {
+        hasDigest |= isWithDigest;
+        digests.reset(0);
+        replies = UNKNOWN;
+    }
+
+    /** Whether checks are on, and the state machine has had a digest. A slow one is asked only once. */
+    boolean hasDigest()
+    {
+        hasDigest = hasDigest || policy.isOn() && !applier.isBetweenTimers() && 0 != machineDigest();
+        return policy.isOn() && hasDigest;
+    }
+
+    /** Fills the digests for the check that was just applied. */
+    void take(final long index)
+    {
+        digests.reset(index);
+        final long machine = policy.isOn() && !applier.decider().isBeginning() ? machineDigest() : 0;
+        if (0 != machine)
+        {
+            hasDigest = true;
+            digests.set(Part.MACHINE, machine).set(Part.TIMERS, applier.timersDigest())
+                .set(Part.MESSAGES, applier.pushes().digest()).set(Part.REPLIES, replies)
+                .set(Part.KEPT, applier.sessions().digest() + applier.keys().digest() | 1);
+            applier.tableDigests(this);
+        }
+        replies = policy.isOn() ? NO_REPLIES : UNKNOWN;
+    }
+
+    /** Leaves out the check that was just applied. */
+    void leaveOut()
+    {
+        digests.reset(0);
+        replies = NO_REPLIES;
+    }
+
+    private long machineDigest()
+    {
+        final long beginNs = policy.clock().nanoTime();
+        final long digest = applier.machineDigest();
+        costBeforeNs = lastCostNs;
+        lastCostNs = policy.clock().nanoTime() - beginNs;
+        return digest;
+    }
+
+    @Override
+    public void add(final int table, final long digest)
+    {
+        tables.set(table);
+        digests.addTable(table, digest);
+    }
+
+    /** The shorter time of the last two digests, so that one pause of the process does not count. */
+    long costNs()
+    {
+        return Math.min(lastCostNs, costBeforeNs);
+    }
+
+    boolean isSlow()
+    {
+        return costNs() > SLOW_NS;
+    }
+
+    /** Names the parts of the state in which this member's last digests differ from others. */
+    String describe(final Digests other)
+    {
+        final List<String> parts = new ArrayList<>();
+        for (int table = tables.nextSetBit(0); table >= 0; table = tables.nextSetBit(table + 1))
+        {
+            if (digests.ofTable(table) != other.ofTable(table))
+            {
+                parts.add("table " + table);
+            }
+        }
+        if (digests.get(Part.TIMERS) != other.get(Part.TIMERS))
+        {
+            parts.add("the timers");
+        }
+        if (digests.get(Part.MESSAGES) != other.get(Part.MESSAGES))
+        {
+            parts.add("the messages to clients");
+        }
+        if (parts.isEmpty() || tables.isEmpty() && digests.differsIn(Part.MACHINE, other))
+        {
+            parts.addFirst("the state machine's digest");
+        }
+        return String.join(" and ", parts);
+    }
+}

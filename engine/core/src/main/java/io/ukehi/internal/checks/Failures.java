@@ -1,0 +1,188 @@
+package io.ukehi.internal.checks;
+
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.DifferentStateException;
+import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.raft.Findings;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.statemachine.CommandApplier;
+
+/**
+ * Holds the calls that have failed on this member against what the log records. After such a call the member reports
+ * it and waits, and the caller hears nothing yet. Otherwise a corrected build could apply a command whose caller was
+ * told that it has failed.
+ * <pre>
+ *   on this member    the log has                 the member
+ *   calls failed      nothing yet                 waits, and asks for a check if that takes long
+ *   calls failed      a failure of these calls    goes on when that is committed, and tells the caller
+ *   calls failed      a finding on a later entry  stops, because a majority has applied them
+ *   anything          a failure of other calls    stops when that is durable; its next start skips these calls
+ * </pre>
+ */
+final class Failures
+{
+    private final int memberId;
+    private final Raft raft;
+    private final RaftLog log;
+    private final CommandApplier applier;
+    private final CheckPolicy policy;
+    private final Reports reports;
+    private final Comparison comparison;
+    private final CheckListener listener;
+
+    /** Entries with failed calls since the replay. */
+    long count;
+    /** A snapshot contains the failures up to this index. */
+    private long loadedIndex;
+    /** The last entry whose failure was in the log before this member began to apply it. */
+    private long announcedIndex;
+    private long waitingSinceNs;
+
+    Failures(
+        final int memberId,
+        final Raft raft,
+        final RaftLog log,
+        final CommandApplier applier,
+        final CheckPolicy policy,
+        final Reports reports,
+        final Comparison comparison,
+        final CheckListener listener)
+    {
+        this.memberId = memberId;
+        this.raft = raft;
+        this.log = log;
+        this.applier = applier;
+        this.policy = policy;
+        this.reports = reports;
+        this.comparison = comparison;
+        this.listener = listener;
+    }
+
+    void onLoaded(final long index)
+    {
+        loadedIndex = index;
+        reports.own.failure = null;
+    }
+
+    /** The last entry that may be applied now. The applier knows only the next failure, so it pauses there. */
+    long applyTo()
+    {
+        final long index = nextIndex();
+        announcedIndex = index > applier.failedCalls().changedIndex() && index > applier.appliedIndex() ?
+            index : announcedIndex;
+        return index;
+    }
+
+    /** Whether the member cannot apply further entries before it hears from a leader. */
+    boolean isWaiting()
+    {
+        final Findings.Recorded next = raft.findings().nextFailure();
+        return nextIndex() <= applier.appliedIndex() ?
+            next.position() > raft.commitIndex() : null != applier.undecidedFailure();
+    }
+
+    private long nextIndex()
+    {
+        final Findings.Recorded next = raft.findings().nextFailure();
+        return null == next ? Long.MAX_VALUE : next.failure().index();
+    }
+
+    /** Whether this member has treated an entry otherwise than the log says, which may not be committed yet. */
+    boolean isContradicted()
+    {
+        final Findings.Recorded next = raft.findings().nextFailure();
+        return null != next && next.failure().index() <= applier.appliedIndex() &&
+            next.failure().index() > loadedIndex && !next.failure().equals(applier.undecidedFailure());
+    }
+
+    /**
+     * Returns work done.
+     *
+     * @throws DifferentStateException if this member is wrong.
+     */
+    int doWork(final boolean isReplaying, final long nowNs)
+    {
+        final Failure own = applier.undecidedFailure();
+        if (null != own && null == reports.own.failure)
+        {
+            onFailed(own, isReplaying, nowNs);
+        }
+        while (nextIndex() <= loadedIndex && raft.findings().nextFailure().position() <= raft.commitIndex())
+        {
+            raft.findings().onFailureFollowed();
+        }
+        if (nextIndex() <= applier.appliedIndex())
+        {
+            return follow(raft.findings().nextFailure(), own, isReplaying);
+        }
+        if (null != own && (raft.findings().result().index() > own.index() || null != raft.findings().nextFailure()))
+        {
+            depart(own.index(), "a majority has applied it, but it " + (null == applier.failedCalls().thrown() ?
+                "is named in ukehi.skip.entry here" : "throws here: " + applier.failedCalls().thrown().getCause()));
+            return goOn(isReplaying);
+        }
+        if (null != own && nowNs - waitingSinceNs >= raft.heartbeatIntervalNs())
+        {
+            reports.want(own.index());
+        }
+        return 0;
+    }
+
+    private void onFailed(final Failure own, final boolean isReplaying, final long nowNs)
+    {
+        reports.own.failure = own;
+        reports.onChanged();
+        waitingSinceNs = nowNs;
+        if (null != applier.failedCalls().thrown())
+        {
+            listener.onCallFailed(applier.failedCalls().thrown());
+        }
+        else if (!isReplaying || nextIndex() != own.index())
+        {
+            listener.onCallSkipped(own.index());
+        }
+    }
+
+    private int follow(final Findings.Recorded recorded, final Failure own, final boolean isReplaying)
+    {
+        final long index = recorded.failure().index();
+        if (recorded.position() > raft.commitIndex())
+        {
+            return 0;
+        }
+        if (isContradicted())
+        {
+            if (recorded.position() > log.durableIndex())
+            {
+                return 0;
+            }
+            if (index != announcedIndex)
+            {
+                throw new DifferentStateException("entry " + index + " has failed on a majority, but member " +
+                    memberId + " had applied it already, so its state differs. The member stops. Start it again: " +
+                    "its log now records the failure, so it skips the same calls as the others", null);
+            }
+            depart(index, "other calls of the state machine have failed on a majority than here");
+        }
+        raft.findings().onFailureFollowed();
+        return null != own && own.index() == index ? goOn(isReplaying) : 1;
+    }
+
+    private void depart(final long index, final String how)
+    {
+        final String departure = "the state of member " + memberId + " differs at entry " + index + ": " + how;
+        if (!policy.accepted().contains(index))
+        {
+            throw comparison.stop(departure, index, applier.failedCalls().thrown());
+        }
+        comparison.accept(departure);
+    }
+
+    private int goOn(final boolean isReplaying)
+    {
+        count += isReplaying ? 0 : 1;
+        reports.own.failure = null;
+        applier.onFailureDecided();
+        return 1;
+    }
+}

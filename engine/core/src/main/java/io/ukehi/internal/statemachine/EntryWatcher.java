@@ -1,0 +1,34 @@
+package io.ukehi.internal.statemachine;
+
+import org.agrona.DirectBuffer;
+
+/** Watches what the entries do, for the checks. It may ask the applier for digests. Duty-cycle thread. */
+public interface EntryWatcher
+{
+    /** Watches nothing. */
+    EntryWatcher NONE = new EntryWatcher()
+    {
+    };
+
+    /** The state machine has applied a command. Its reply begins at offset 0. */
+    default void onReply(final DirectBuffer reply, final int length)
+    {
+    }
+
+    /** The state contains an entry of any type. */
+    default void onEntry(final long index)
+    {
+    }
+
+    /** The state contains a check. Returns whether further entries may be applied. */
+    default boolean onCheck(final long index)
+    {
+        return true;
+    }
+
+    /** The state contains the result of a check, with this payload. Returns whether further entries may be applied. */
+    default boolean onResult(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return true;
+    }
+}

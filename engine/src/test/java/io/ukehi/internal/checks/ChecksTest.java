@@ -1,0 +1,265 @@
+package io.ukehi.internal.checks;
+
+import io.ukehi.codecs.client.Consistency;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.TableDigests;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class ChecksTest extends ThreeMembers
+{
+    private static final SnapshotPolicy AT_EACH_ENTRY = new SnapshotPolicy(1, 0, 0, 0, 1000, 1000, 4096);
+
+    private int digestCount;
+
+    /** A build without tables, as far as the engine knows. Its digest takes so long, or is 0 if that is negative. */
+    private StateMachine plain(final Build build, final long costNs)
+    {
+        return new ForwardingStateMachine(build)
+        {
+            @Override
+            public long stateDigest()
+            {
+                digestCount++;
+                workNs += Math.max(0, costNs);
+                return costNs < 0 ? 0 : super.stateDigest();
+            }
+
+            @Override
+            public void tableDigests(final TableDigests digests)
+            {
+            }
+        };
+    }
+
+    /** Returns the number of entries beside the commands. */
+    private long load(final int commands, final int pauseMs)
+    {
+        final long before = one.replica.log().lastIndex();
+        for (int i = 0; i < commands; i++)
+        {
+            offer("order " + i);
+            run(pauseMs);
+        }
+        return one.replica.log().lastIndex() - before - commands;
+    }
+
+    @Test
+    void shouldCheckOnceAfterTheLastCommandAndThenAppendNothing()
+    {
+        begin(Build::new);
+        final long index = offer("pay");
+        run(200);
+        all.forEach(member -> assertEquals(index + 1, member.replica.checks().verifiedIndex()));
+        run(20_000);
+        assertEquals(index + 2, one.replica.log().lastIndex());
+        all.forEach(member -> assertEquals(Long.MAX_VALUE, member.replica.checks().untilNs()));
+    }
+
+    @Test
+    void shouldCheckOnceASecondUnderLoad()
+    {
+        begin(Build::new);
+        assertEquals(2 * 5, load(550, 10));
+    }
+
+    @Test
+    void shouldStopBeforeTakingPartWhenTheReplayDiffersAndStartWithTheEarlierBuild()
+    {
+        begin(Build::new);
+        send("order");
+        final long index = send("pay");
+        three.start(new Build().fee("2"));
+        run(1000);
+        three.assertStopped("a majority in table 7, after entries " + (index - 1) + " to " + (index + 1));
+        assertFalse(three.hasTakenPart);
+
+        three.start(new Build());
+        run(1000);
+        assertAllHave(2);
+    }
+
+    @Test
+    void shouldAnswerNoQueryWhenItDiffersWhileCatchingUp()
+    {
+        begin(Build::new);
+        three.stop();
+        offer("pay");
+        load(3000, 1);
+        three.start(new Build().fee("2"));
+        for (int i = 0; i < 3000 && null != three.replica; i++)
+        {
+            three.replica.query(1, i, Consistency.STALE, Long.MAX_VALUE, new UnsafeBuffer(new byte[0]), 0, 0);
+            run(1);
+        }
+        three.assertStopped("table 7");
+        assertEquals(List.of("0 orders"), three.answers.stream().filter(a -> a.endsWith("orders")).distinct().toList());
+    }
+
+    @Test
+    void shouldStopOnlyTheLeaderAndNameTheCommandWhenTheLeaderIsWrong()
+    {
+        begin(new Build().fee("2"), new Build(), new Build());
+        load(300, 1);
+        final long index = offer("pay");
+        load(300, 1);
+        run(2000);
+        one.assertStopped("table 7", "begins with entry " + index + ".");
+        assertContains(two.warnings, "member 1 in table 7", "entry " + index + ".", "the other member stops");
+        assertEquals("301 orders", two.query());
+        assertEquals("301 orders", three.query());
+    }
+
+    @Test
+    void shouldKeepNoSnapshotOfAStateThatDiffers()
+    {
+        snapshots = AT_EACH_ENTRY;
+        begin(new Build(), new Build(), new Build().fee("2"));
+        final long index = send("pay");
+        three.assertStopped("table 7");
+        assertTrue(three.store.newest().index() < index && two.store.newest().index() >= index);
+
+        three.start(new Build());
+        run(1000);
+        assertAllHave(1);
+    }
+
+    @Test
+    void shouldFinishARequestedSnapshotWithoutAMajority()
+    {
+        begin(Build::new);
+        offer("pay");
+        run(10);
+        two.stop();
+        three.stop();
+        one.replica.takeSnapshot();
+        run(3000);
+        assertNotNull(one.store.newest());
+    }
+
+    @Test
+    void shouldStopNobodyAndRejectQueriesUntilAMajorityHasOneState()
+    {
+        snapshots = AT_EACH_ENTRY;
+        begin(new Build(), new Build().fee("2"), new Build().fee("3"));
+        final long index = send("pay");
+        for (final Member member : all)
+        {
+            assertEquals("REJECTED_STATES_DIFFER", member.query());
+            assertContains(member.warnings, "No majority", "entry " + index);
+        }
+
+        two.start(new Build());
+        run(2000);
+        three.assertStopped("table 7");
+        assertEquals("1 orders", one.query());
+    }
+
+    @Test
+    void shouldOnlyReportOtherRepliesLiveAndInAReplay()
+    {
+        begin(new Build(), new Build(), new Build().words("fine"));
+        send("pay");
+        all.forEach(member -> assertEquals(1, member.replica.checks().replyDifferenceCount()));
+
+        two.start(new Build().words("fine"));
+        run(1000);
+        assertContains(two.warnings, "replies of member 2", "a majority");
+        assertAllHave(1);
+    }
+
+    @Test
+    void shouldAcceptADifferenceOnlyInItsRangeAndNeedTheSettingOnce()
+    {
+        begin(Build::new);
+        send("pay");
+        send("order");
+        restartAll(() -> new Build().fee("2"));
+        all.forEach(member -> member.accept = member.advised("ukehi.check.accept"));
+        restartAll(() -> new Build().fee("2"));
+        assertAllHave(2);
+        assertContains(one.warnings, "ukehi.check.accept");
+
+        send("pay again");
+        three.start(new Build().fee("3"));
+        run(1000);
+        three.assertStopped("table 7");
+
+        all.forEach(member -> member.accept = null);
+        restartAll(() -> new Build().fee("2"));
+        assertAllHave(3);
+    }
+
+    @Test
+    void shouldAppendNoCheckWithoutADigest()
+    {
+        begin(() -> plain(new Build(), -1));
+        assertEquals(0, load(5, 1000));
+    }
+
+    @Test
+    void shouldLetABuildAddADigest()
+    {
+        begin(() -> plain(new Build(), -1));
+        send("pay");
+        all.forEach(member -> member.replica.takeSnapshot());
+        run(100);
+        for (final Member member : all)
+        {
+            member.start(new Build());
+            run(2000);
+            send("order " + member.id);
+        }
+        assertAllHave(4);
+    }
+
+    @Test
+    void shouldAskLessOftenForASlowDigestAndStillCompareTheReplay()
+    {
+        begin(() -> plain(new Build(), 5 * MS));
+        assertEquals(2 * 6, load(62, 500));
+        send("pay");
+        run(5000);
+
+        digestCount = 0;
+        three.start(plain(new Build().fee("2"), 5 * MS));
+        run(100);
+        three.assertStopped("the state machine's digest");
+        assertEquals(3, digestCount);
+    }
+
+    @Test
+    void shouldFinishSnapshotsWhenTheOthersHaveChecksOff()
+    {
+        snapshots = AT_EACH_ENTRY;
+        one.intervalNs = 0;
+        two.intervalNs = 0;
+        begin(Build::new);
+        final long index = send("pay");
+        assertTrue(three.store.newest().index() >= index);
+        assertNull(three.failure);
+    }
+
+    @Test
+    void shouldReadARangeAsPeopleWriteIt()
+    {
+        for (final String text : List.of("47-50", " 47 - 50 ", "47\u201350", "47..50", "47 to 50"))
+        {
+            assertEquals(new EntryRange(47, 50), EntryRange.parse(text));
+        }
+        for (final String text : List.of("47", "50-47", "true", "1-99999999999999999999"))
+        {
+            assertThrows(IllegalArgumentException.class, () -> EntryRange.parse(text));
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.ukehi.internal.checks;
+
+import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.Failure;
+import io.ukehi.internal.replica.SessionGate;
+import io.ukehi.internal.statemachine.SkippedCall;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class FailuresTest extends ThreeMembers
+{
+    private static Build faulty()
+    {
+        return new Build().bug("pay.*");
+    }
+
+    @Test
+    void shouldFailACommandAloneAndKeepItFailedWithACorrectedBuild()
+    {
+        begin(FailuresTest::faulty);
+        offer("before");
+        final long index = offer("pay");
+        offer("pay again");
+        send("after");
+        assertEquals(List.of("ok", "failed at " + index, "failed at " + (index + 1), "ok"), one.answers);
+        assertContains(two.warnings, "NullPointerException: pay at", "index " + index);
+        assertEquals(2, three.replica.checks().failureCount());
+        assertTrue(one.replica.unapplied().contains(index));
+
+        restartAll(Build::new);
+        assertAllHave(2);
+        assertEquals(List.of(), one.warnings);
+    }
+
+    @Test
+    void shouldTellOfAFailureOnlyWhenItSurvivesTheLossOfAllProcesses()
+    {
+        int orders = 0;
+        int toldCount = 0;
+        begin(Build::new);
+        for (int ms = 0; ms < 10; ms++)
+        {
+            final String command = "order " + ms;
+            restartAll(() -> new Build().bug(command));
+            final Member leader = leader();
+            leader.answers.clear();
+            offer(command);
+            run(ms);
+            final boolean isTold = !leader.answers.isEmpty();
+            restartAll(Build::new);
+            all.stream().filter(member -> null != member.failure).forEach(member -> member.start(new Build()));
+            run(2000);
+            toldCount += isTold ? 1 : 0;
+            orders += isTold || one.query().startsWith(orders + " ") ? 0 : 1;
+            assertAllHave(orders);
+        }
+        assertTrue(toldCount > 0 && orders > 0);
+    }
+
+    @Test
+    void shouldSkipAFailedCommandWhenACorrectedBuildCatchesUp()
+    {
+        begin(FailuresTest::faulty);
+        three.stop();
+        offer("pay");
+        for (int i = 0; i < 200; i++)
+        {
+            offer("order " + i);
+        }
+        run(1000);
+        three.start(new Build());
+        run(2000);
+        assertAllHave(200);
+    }
+
+    @Test
+    void shouldStopOnlyTheLeaderAndTellNobodyWhenOnlyItThrows()
+    {
+        begin(faulty(), new Build(), new Build());
+        final long index = send("pay");
+        one.assertStopped("entry " + index + ": a majority has applied it", "NullPointerException");
+        assertEquals(List.of(), one.answers);
+
+        one.start(new Build());
+        run(2000);
+        assertAllHave(1);
+    }
+
+    @Test
+    void shouldFollowTheMajorityAfterARestartWhenOnlyOneMemberDoesNotThrow()
+    {
+        begin(faulty(), faulty(), new Build());
+        send("pay");
+        three.assertStopped("has failed on a majority", "Start it again");
+
+        three.start(new Build());
+        run(1000);
+        assertAllHave(0);
+    }
+
+    @Test
+    void shouldStopANewBuildThatThrowsForAnAppliedCommand()
+    {
+        begin(Build::new);
+        send("pay");
+        restartAll(FailuresTest::faulty);
+        for (final Member member : all)
+        {
+            member.assertStopped("a majority has applied it");
+            assertFalse(member.hasTakenPart);
+            member.accept = member.advised("ukehi.check.accept");
+        }
+        restartAll(FailuresTest::faulty);
+        assertAllHave(0);
+    }
+
+    @Test
+    void shouldFailOnlyTheTimersOfAnEntryThatThrow()
+    {
+        begin(() -> new Build().bug("timer [24]"));
+        send("timers");
+        assertAllHave(1 + Build.TIMERS - 2);
+        restartAll(Build::new);
+        assertAllHave(1 + Build.TIMERS - 2);
+        send("timers");
+        assertAllHave(1 + Build.TIMERS);
+    }
+
+    @Test
+    void shouldStopAtAnError()
+    {
+        begin(Build::new);
+        send("error");
+        one.assertStopped("StackOverflowError");
+    }
+
+    @Test
+    void shouldPassOverAnEntryOnAllMembersAndNeedTheSettingOnce()
+    {
+        begin(() -> faulty().stopping());
+        three.stop();
+        final long index = offer("pay");
+        send("after");
+        final String value = one.advised("ukehi.skip.entry");
+
+        one.skip = index + ".0-00000000";
+        one.start(faulty().stopping());
+        two.start(faulty().stopping());
+        run(2000);
+        one.assertStopped(value);
+
+        one.skip = value;
+        two.skip = value.replace(".0", "");
+        one.start(faulty().stopping());
+        two.start(faulty().stopping());
+        run(2000);
+        three.start(faulty().stopping());
+        run(2000);
+        assertAllHave(1);
+
+        all.forEach(member -> member.skip = null);
+        restartAll(Build::new);
+        assertAllHave(1);
+    }
+
+    @Test
+    void shouldNotPassOverAnEntryThatAMajorityHasApplied()
+    {
+        begin(new Build(), new Build(), faulty().stopping());
+        send("pay");
+        three.skip = three.advised("ukehi.skip.entry");
+        three.start(faulty().stopping());
+        run(1000);
+        three.assertStopped("a majority has applied it", "ukehi.skip.entry");
+    }
+
+    @Test
+    void shouldFitAnyNumberOfFailedCallsIntoAnEntry()
+    {
+        final Failure failure = Failure.in(9).plus(0).plus(1919).plus(5000);
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Failure.MAX_LENGTH]);
+        assertEquals(failure, Failure.decode(buffer, 0, failure.encode(buffer, 0)));
+        assertTrue(failure.contains(9, 1919) && failure.contains(9, 5001));
+        assertFalse(failure.contains(9, 4999) || failure.contains(8, 0));
+        assertTrue(Math.max(Failure.MAX_LENGTH, Digests.LENGTH) <= SessionGate.MAX_PAYLOAD_LENGTH);
+    }
+
+    @Test
+    void shouldReadSkippedCallsAsPeopleWriteThem()
+    {
+        assertEquals("[7.2-9f3c2a10, 8-0000000a]", SkippedCall.parse(" 7.2-9F3C2A10, 8\u20130000000a,").toString());
+        assertContains(assertThrows(IllegalArgumentException.class, () -> SkippedCall.parse("4711")), "checksum");
+    }
+}
