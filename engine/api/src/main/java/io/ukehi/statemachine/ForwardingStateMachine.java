@@ -173,9 +173,9 @@ public abstract class ForwardingStateMachine implements StateMachine
     }
 
     @Override
-    public void onSkipped(final Callback callback, final long id)
+    public void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {
-        delegate.onSkipped(callback, id);
+        delegate.onSkipped(header, callback, id);
     }
 
     @Override

@@ -305,10 +305,11 @@ public interface StateMachine
 
     /**
      * Called after a {@link Callback} has thrown a {@link RuntimeException}. If the state machine undoes all that the
-     * callback has done, only that command or event fails, and {@link #onSkipped} follows. The {@link Services} cannot
-     * undo anything, so the callback must not have used them yet. A {@code TableMachine} implements this method.
+     * callback has done, only that command or event fails. The {@link Services} cannot undo anything, so the callback
+     * must not have used them yet. A {@code TableMachine} implements this method.
      *
-     * @return whether the state is as before the callback. If not, which is the default, the node stops.
+     * @return whether the state is as if {@link #onSkipped} had been called instead. If not, which is the default, the
+     *         node stops.
      */
     default boolean undoCallback()
     {
@@ -316,14 +317,14 @@ public interface StateMachine
     }
 
     /**
-     * Called in place of a callback that has failed, here or when the entry was first applied, or that an operator has
-     * passed over. The event has still happened: the timer is no longer pending, or the session has begun or ended.
-     * The call comes between the same commands on every replica, and may use the {@link Services}. An exception stops
-     * the node.
+     * Called in place of a callback that has failed on a majority, or that an operator has passed over. The event has
+     * still happened: the timer is no longer pending, or the session has begun or ended. This method may change the
+     * state, and use the {@link Services}. An exception stops the node.
      *
-     * @param id the index of the command, the id of the timer or the session, or the term.
+     * @param header the header of the entry. It is reused, and valid only during the call.
+     * @param id     the index of the command, the id of the timer or the session, or the term.
      */
-    default void onSkipped(final Callback callback, final long id)
+    default void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {
     }
 

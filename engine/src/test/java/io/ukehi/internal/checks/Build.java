@@ -21,6 +21,7 @@ final class Build extends TableMachine
     private String words = "ok";
     private String bug = "none";
     private boolean failsAlone = true;
+    private int version;
 
     Build fee(final String value)
     {
@@ -39,6 +40,25 @@ final class Build extends TableMachine
     {
         bug = pattern;
         return this;
+    }
+
+    /** Version 1 copies the orders into table 8. */
+    Build filling()
+    {
+        final BufferTable copies = table(8);
+        version = 1;
+        copies.fillFrom(orders, version, (key, value) ->
+        {
+            copies.put(key, 0, key.capacity(), value, 0, 0);
+            store("filled");
+        });
+        return this;
+    }
+
+    @Override
+    public int rulesVersion()
+    {
+        return version;
     }
 
     Build stopping()

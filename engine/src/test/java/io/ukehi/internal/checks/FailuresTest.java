@@ -133,6 +133,19 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
+    void shouldRepeatAStepOfAFillThatHasFailed()
+    {
+        begin(Build::new);
+        send("order");
+        restartAll(() -> new Build().filling().bug("pay|filled"));
+        send("pay");
+        assertAllHave(1);
+        restartAll(() -> new Build().filling());
+        run(10_000);
+        assertAllHave(2);
+    }
+
+    @Test
     void shouldStopAtAnError()
     {
         begin(Build::new);

@@ -336,11 +336,15 @@ public abstract class TableMachine implements StateMachine
     }
 
     @Override
-    public final void onSkipped(final Callback callback, final long id)
+    public final void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {
+        if (Callback.SESSION_OPENED != callback && Callback.SESSION_CLOSED != callback)
+        {
+            fills.beginIfDue(header);
+        }
         if (Callback.COMMAND != callback)
         {
-            record(Event.valueOf(callback.name()), id);
+            record(Event.valueOf(callback.name()), id, header);
             tables.access.changing(false);
         }
     }
@@ -383,12 +387,7 @@ public abstract class TableMachine implements StateMachine
     {
         // A timer that has fired leaves room for the next one.
         final long sizeBefore = sizeWithoutSessions();
-        isFillStep = Event.TIMER == event && services.isOwnTimer(id);
-        record(event, id);
-        if (isFillStep)
-        {
-            fills.onTimerFired(header);
-        }
+        record(event, id, header);
         final RefusedException refusal = attempt(null, event, id, timeNs, header, reason, sizeBefore);
         if (null != refusal && isFillStep)
         {
@@ -401,8 +400,9 @@ public abstract class TableMachine implements StateMachine
     }
 
     /** Notes what the engine has done already, so that no refusal undoes it. */
-    private void record(final Event event, final long id)
+    private void record(final Event event, final long id, final CommandHeader header)
     {
+        isFillStep = Event.TIMER == event && services.isOwnTimer(id);
         tables.begin();
         switch (event)
         {
@@ -415,6 +415,10 @@ public abstract class TableMachine implements StateMachine
             }
         }
         tables.commit();
+        if (isFillStep)
+        {
+            fills.onTimerFired(header);
+        }
     }
 
     /** Calls the callback of an event, or that of its refusal if there was one. Returns as {@link #end}. */

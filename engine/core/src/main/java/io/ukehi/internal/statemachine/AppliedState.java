@@ -79,22 +79,20 @@ final class AppliedState
     {
         header.from(sessionId, correlationId, session);
         reply.clear();
-        services.open();
-        try
+        if (begin(Callback.COMMAND, entry.index()))
         {
-            if (calls.begin())
+            try
             {
                 stateMachine.onCommand(header, entry.buffer(), offset, length, reply);
                 services.close();
                 watcher.onReply(reply.content, reply.length());
                 return true;
             }
+            catch (final Throwable thrown)
+            {
+                undo("onCommand", thrown);
+            }
         }
-        catch (final Throwable thrown)
-        {
-            undo("onCommand", thrown);
-        }
-        skip(Callback.COMMAND, entry.index());
         reply.clear();
         failedCommand = new FailedCommand(session, sessionId, correlationId);
         return false;
@@ -118,11 +116,17 @@ final class AppliedState
             "it throws on a majority, it fails alone, and stays failed with a corrected build"));
     }
 
-    private void skip(final Callback callback, final long id)
+    /** Opens the services for a call that may change the state. Returns false if the call is skipped instead. */
+    private boolean begin(final Callback callback, final long id)
     {
         services.open();
-        run("onSkipped", () -> stateMachine.onSkipped(callback, id));
+        if (calls.begin())
+        {
+            return true;
+        }
+        run("onSkipped", () -> stateMachine.onSkipped(header, callback, id));
         services.close();
+        return false;
     }
 
     /**
@@ -148,21 +152,18 @@ final class AppliedState
     void applyTimer(final long timerId)
     {
         header.from(0, 0, null);
-        services.open();
-        try
+        if (begin(Callback.TIMER, timerId))
         {
-            if (calls.begin())
+            try
             {
                 stateMachine.onTimer(header, timerId);
                 services.close();
-                return;
+            }
+            catch (final Throwable thrown)
+            {
+                undo("onTimer for timer " + timerId, thrown);
             }
         }
-        catch (final Throwable thrown)
-        {
-            undo("onTimer for timer " + timerId, thrown);
-        }
-        skip(Callback.TIMER, timerId);
     }
 
     /** Applies the leader's decision in the present entry. Returns the number of its events. */
@@ -187,7 +188,6 @@ final class AppliedState
     /** The present entry is the first one of its term. */
     void applyNewTerm()
     {
-        header.from(0, 0, null);
         change("onNewTerm", Callback.NEW_TERM, entry.term(), () -> stateMachine.onNewTerm(header));
     }
 
@@ -200,21 +200,19 @@ final class AppliedState
     /** Calls a method of the state machine that may change the state and use the engine's services. */
     void change(final String name, final Callback callback, final long id, final Runnable call)
     {
-        services.open();
-        try
+        header.from(0, 0, null);
+        if (begin(callback, id))
         {
-            if (calls.begin())
+            try
             {
                 call.run();
                 services.close();
-                return;
+            }
+            catch (final Throwable thrown)
+            {
+                undo(name, thrown);
             }
         }
-        catch (final Throwable thrown)
-        {
-            undo(name, thrown);
-        }
-        skip(callback, id);
     }
 
     /**
