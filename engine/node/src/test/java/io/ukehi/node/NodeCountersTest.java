@@ -31,6 +31,7 @@ class NodeCountersTest
             {
                 case ROLE -> NodeRole.RECOVERING.value();
                 case LEADER_ID, STATE_SIZE, STATE_LIMIT -> -1;
+                case RULES_VERSION, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION -> -1;
                 default -> 0;
             };
             assertEquals(value, counters.get(kind), kind.name());
