@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
@@ -34,6 +35,12 @@ final class EnvironmentSettings
     /** The values by Ukehi's names. Unknown names are kept, so that the contexts refuse them. */
     static Map<String, String> of(final Environment environment)
     {
+        return of(environment, sourceName -> true);
+    }
+
+    /** Only the values of the sources with certain names. */
+    static Map<String, String> of(final Environment environment, final Predicate<String> isWanted)
+    {
         final Map<String, String> known = new HashMap<>();
         NodeContext.settingNames().forEach(name -> known.put(letters(name), name));
         ClientContext.settingNames().forEach(name -> known.put(letters(name), name));
@@ -41,6 +48,10 @@ final class EnvironmentSettings
         final Map<String, String> values = new HashMap<>();
         for (final ConfigurationPropertySource source : ConfigurationPropertySources.get(environment))
         {
+            if (!isWanted.test(source.getUnderlyingSource() instanceof final PropertySource<?> of ? of.getName() : ""))
+            {
+                continue;
+            }
             final Binder binder = new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
             for (final ConfigurationPropertyName name : namesIn(source, known.values()))
             {

@@ -7,9 +7,11 @@ import io.ukehi.node.NodeContext;
 import io.ukehi.node.NodeListener;
 import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.table.TableMachine;
 import io.ukehi.typed.TypedClient;
 import io.ukehi.typed.TypedMachine;
 import java.util.Map;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -50,12 +52,23 @@ public final class UkehiAutoConfiguration
         final StateMachine machine,
         final Environment environment,
         final ObjectProvider<NodeListener> listeners,
-        final ObjectProvider<NodeContextCustomizer> customizers)
+        final ObjectProvider<NodeContextCustomizer> customizers,
+        final ObjectProvider<TestIsolation> isolation)
     {
-        final NodeContext context = NodeContext.from(EnvironmentSettings.of(environment)).stateMachine(machine);
+        final Map<String, String> settings = EnvironmentSettings.of(environment);
+        isolation.ifAvailable(ofTest -> ofTest.applyTo(settings, environment));
+        final NodeContext context = NodeContext.from(settings).stateMachine(withoutProxy(machine));
         listeners.orderedStream().forEach(context::listener);
         customizers.orderedStream().forEach(customizer -> customizer.customize(context));
         return UkehiNode.launch(context);
+    }
+
+    /** An aspect's proxy cannot pass on the final methods of a machine with tables, and has no tables of its own. */
+    @SuppressWarnings("unchecked")
+    private static <M extends StateMachine> M withoutProxy(final M bean)
+    {
+        final Object target = bean instanceof TableMachine ? AopProxyUtils.getSingletonTarget(bean) : null;
+        return null == target ? bean : withoutProxy((M)target);
     }
 
     @Bean
@@ -75,7 +88,7 @@ public final class UkehiAutoConfiguration
     <C, Q, R> TypedClient<C, Q, R> ukehiTypedClient(
         final TypedMachine<C, Q, R> machine, @Qualifier("ukehiClient") final AsyncClient client)
     {
-        return new TypedClient<>(client, machine.codecs());
+        return new TypedClient<>(client, withoutProxy(machine).codecs());
     }
 
     @Configuration(proxyBeanMethods = false)
