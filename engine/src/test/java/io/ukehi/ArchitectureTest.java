@@ -281,6 +281,8 @@ class ArchitectureTest
             .and().haveNameNotMatching(".*\\.table\\.ChunksAhead.*")
             // It converts the futures of a client.
             .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedClient")
+            // It waits for a process.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("a thread's method is called, other than to ask who calls",
                 call -> call.getTargetOwner().isEquivalentTo(Thread.class) &&
                     !Set.of("onSpinWait", "currentThread").contains(call.getName())))
@@ -346,6 +348,7 @@ class ArchitectureTest
             // Unit tests call it, with the file of a stored description.
             .and().doNotHaveFullyQualifiedName("io.ukehi.records.Schema")
             .and().doNotHaveFullyQualifiedName("io.ukehi.typed.TypedTester")
+            .and().haveNameNotMatching(".*\\.testkit\\.(StateMachineTester|HistoryFile|OtherJvm)")
             // It takes the name of a directory as a Path, and opens nothing.
             .and().doNotHaveFullyQualifiedName("io.ukehi.client.ClientContext")
             .should().dependOnClassesThat().resideInAPackage("java.nio.file..")
@@ -392,6 +395,7 @@ class ArchitectureTest
             packageOf("internal.settings"), packageOf("internal.assertion"), packageOf("internal.timing"),
             packageOf("internal.shm"), packageOf("node"), packageOf("client"), packageOf("internal.cli"),
             packageOf("internal.client"), packageOf("internal.aeron"))
+            .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("the process is asked",
                 call -> call.getTargetOwner().isEquivalentTo(System.class) &&
                     call.getName().matches("getenv|getProperty|getProperties")))

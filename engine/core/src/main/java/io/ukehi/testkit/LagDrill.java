@@ -52,11 +52,11 @@ final class LagDrill
     }
 
     /**
-     * Repeats the steps since the last drill.
+     * Repeats the steps since the last drill, and restarts at a version.
      *
      * @throws AssertionError with the state machine's mistake.
      */
-    void run(final List<Step> steps)
+    void run(final List<Step> steps, final int nextVersion)
     {
         if (null == steady)
         {
@@ -80,8 +80,8 @@ final class LagDrill
             }
         }
         // The tester's members have restarted, and all must have the same terms and indexes.
-        steady.restart();
-        pairs.forEach(pair -> pair.member.restart());
+        steady.restart(nextVersion);
+        pairs.forEach(pair -> pair.member.restart(nextVersion));
     }
 
     /** Returns the bytes of the snapshots. */

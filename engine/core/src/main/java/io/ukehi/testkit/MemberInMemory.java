@@ -21,16 +21,24 @@ import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotStore;
 import io.ukehi.internal.statemachine.ClaimResult;
 import io.ukehi.internal.statemachine.CommandLayout;
+import io.ukehi.internal.statemachine.Decider;
+import io.ukehi.internal.statemachine.EngineServices;
 import io.ukehi.internal.statemachine.EntryHeader;
 import io.ukehi.internal.statemachine.SenderClaim;
 import io.ukehi.internal.statemachine.SenderState;
 import io.ukehi.internal.statemachine.SessionState;
+import io.ukehi.internal.statemachine.Timers;
 import io.ukehi.internal.statemachine.Verdict;
 import io.ukehi.internal.storage.ScratchStorage;
 import io.ukehi.log.Durability;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.QueryFailedException;
+import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +53,15 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 /** A cluster of one with the engine's own replica, log and snapshots. It has no files, no threads and no clock. */
 final class MemberInMemory<M extends StateMachine> implements ReplicaListener
 {
+    /** In place of a version: the highest one that the state machine knows. */
+    static final int HIGHEST = Integer.MAX_VALUE;
+
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+    /**
+     * A leader appends the next entry for timers when it has applied the last one, which takes some milliseconds.
+     * Recorded histories depend on this number, so it must never change.
+     */
+    private static final long TIMER_WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_LENGTH = 1023 * 1024;
     private static final int HEADER_LENGTH = SessionCommandEntryEncoder.BLOCK_LENGTH;
     private static final long QUERY_CLIENT_ID = 1;
@@ -63,6 +80,12 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     private final SnapshotStore snapshots = SnapshotStore.open(
         new ScratchStorage(), new SnapshotConfig(1, 0, SnapshotConfig.CHUNK_LENGTH_DEFAULT, 1));
     private final SegmentedLog log;
+    /** What the state machine has reported, except while it replayed the log. */
+    final List<Throwable> reports = new ArrayList<>();
+    /** The state machine version in force. */
+    int version;
+    private int maxVersion;
+    private Timers timers;
     M machine;
     Replica replica;
     /** The wall clock. The monotonic clock is ahead of it by the time that snapshots have taken. */
@@ -80,17 +103,18 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     /** Thrown after the cycle, so that the replica can go on. */
     private QueryFailedException queryFailure;
 
-    MemberInMemory(final Supplier<M> factory, final long epochNs)
+    MemberInMemory(final Supplier<M> factory)
     {
         this.factory = factory;
-        nowNs = epochNs;
+        nowNs = ChronoUnit.NANOS.between(Instant.EPOCH, START);
         log = SegmentedLog.open(storage, new LogConfig().segmentLength(2 * 1024 * 1024)
             .maxPayloadLength(HEADER_LENGTH + MAX_LENGTH).durability(Durability.ASYNC).logId(1), () -> nowNs);
     }
 
     /** Starts a new state machine from the newest snapshot, if there is one, and the log. */
-    void start()
+    MemberInMemory<M> start(final int upToVersion)
     {
+        maxVersion = upToVersion;
         final RaftConfig config = new RaftConfig(1, 1).committedTo(log.lastIndex());
         config.newIdentity = 1;
         config.keys = KEYS;
@@ -105,20 +129,84 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         }
         machine = Objects.requireNonNull(factory.get(), "the factory of state machines returned null");
         machine.onMemoryPlan(1, 0);
+        checkVersion(upToVersion);
         replica = new Replica(
-            config, log, hardState, DoubtStore.NONE, message -> false, machine,
+            config, log, hardState, DoubtStore.NONE, message -> false, new HeldMachine(),
             new ReplicaLimits(
                 ReplicaLimits.APPLY_LIMIT_DEFAULT, ReplicaLimits.PENDING_LIMIT_DEFAULT,
                 Math.max(MAX_LENGTH, machine.maxReplyLength()), FencingToken.MAX_PART, SESSIONS), this)
             .snapshots(snapshots, SnapshotPolicy.BY_HAND).rejoining();
         replica.start();
         runUntil(() -> Role.LEADER == replica.raft().role());
+        return this;
     }
 
-    void restart()
+    void checkVersion(final int wanted)
+    {
+        if (HIGHEST != wanted && (wanted < machine.lowestRulesVersion() || wanted > machine.rulesVersion()))
+        {
+            throw new IllegalArgumentException("the state machine runs the versions " + machine.lowestRulesVersion() +
+                " to " + machine.rulesVersion() + ", but not the version " + wanted);
+        }
+    }
+
+    /** Holds the version back, as an older member does, and shows the engine's timers. */
+    private final class HeldMachine extends ForwardingStateMachine
+    {
+        HeldMachine()
+        {
+            super(machine);
+        }
+
+        @Override
+        public int rulesVersion()
+        {
+            return Math.min(maxVersion, super.rulesVersion());
+        }
+
+        @Override
+        public void onRulesVersion(final int inForce)
+        {
+            version = inForce;
+            super.onRulesVersion(inForce);
+        }
+
+        @Override
+        public void onStart(final Services services)
+        {
+            timers = ((EngineServices)services).decideBy(Decider.NONE).timers;
+            super.onStart(services);
+        }
+    }
+
+    void restart(final int upToVersion)
     {
         replica.stop();
-        start();
+        start(upToVersion);
+    }
+
+    /** Frees the state machine's memory, also after a start that has failed. */
+    void stop()
+    {
+        if (null != replica)
+        {
+            replica.stop();
+        }
+    }
+
+    /** Sessions and keys are left out, because they keep replies. */
+    long digestOfTimersAndMessages()
+    {
+        return replica.engineDigest() - replica.sessions().digest() - replica.keys().digest();
+    }
+
+    @Override
+    public void onReported(final Throwable problem)
+    {
+        if (!replica.isRecovering() || 0 == log.lastIndex())
+        {
+            reports.add(problem);
+        }
     }
 
     /** Sends an entry of the {@link CommandLayout} with the bytes after its block. Returns how it has ended. */
@@ -230,14 +318,33 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         }
     }
 
-    /** Lets time pass up to an instant, and stops at each timer's deadline. */
+    /** Lets time pass up to an instant, and fires timers that are due close together in one entry. */
     void advanceTo(final long untilNs)
     {
         while (nowNs < untilNs)
         {
-            nowNs += Math.clamp(replica.quietUntilNs() - nowNs - writingNs, 1, untilNs - nowNs);
-            runUntil(() -> true);
+            final long dueNs = nowNs + Math.clamp(replica.quietUntilNs() - nowNs - writingNs, 1, untilNs - nowNs);
+            jumpTo(dueNs + spreadOfNextTimers(Math.min(TIMER_WINDOW_NS, untilNs - dueNs)));
         }
+    }
+
+    /** The time from the first deadline to the last one that follows within a window. */
+    private long spreadOfNextTimers(final long windowNs)
+    {
+        final long firstNs = timers.earliestNs();
+        final long[] lastNs = {firstNs};
+        timers.visitDue(Math.min(firstNs, Timers.NEVER - windowNs) + windowNs, Integer.MAX_VALUE, (id, deadlineNs) ->
+        {
+            lastNs[0] = deadlineNs;
+            return true;
+        });
+        return lastNs[0] - firstNs;
+    }
+
+    void jumpTo(final long untilNs)
+    {
+        nowNs = untilNs;
+        runUntil(() -> true);
     }
 
     /** Takes a snapshot before a restart. Returns false if the state machine has none. */

@@ -46,11 +46,11 @@ final class SnapshotDrill
     }
 
     /**
-     * Repeats the steps since the last drill.
+     * Repeats the steps since the last drill, and restarts at a version.
      *
      * @throws AssertionError with the state machine's mistake.
      */
-    void run(final List<Step> steps)
+    void run(final List<Step> steps, final int nextVersion)
     {
         for (int i = 0; i < SNAPSHOT_COUNTS.size(); i++)
         {
@@ -60,7 +60,7 @@ final class SnapshotDrill
             }
             repeatSteps(steps, writers.get(i), Math.max(1, Math.ceilDiv(steps.size(), SNAPSHOT_COUNTS.get(i))));
             // The tester's members restart now, and all must have the same terms and indexes.
-            writers.get(i).restart();
+            writers.get(i).restart(nextVersion);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.statemachine.SnapshotLoader;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
@@ -28,6 +29,16 @@ final class SnapshotRecords
     long length()
     {
         return records.stream().mapToLong(record -> record.length).sum();
+    }
+
+    long hash()
+    {
+        long hash = 0;
+        for (final byte[] record : records)
+        {
+            hash = XxHash64.hash(new UnsafeBuffer(record), 0, record.length, hash);
+        }
+        return hash;
     }
 
     void loadInto(final StateMachine machine)

@@ -3,7 +3,6 @@ package io.ukehi.testkit;
 import io.ukehi.codecs.entry.KeyedCommandEntryEncoder;
 import io.ukehi.codecs.entry.NumberedCommandEntryEncoder;
 import io.ukehi.codecs.entry.SettleEntryEncoder;
-import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.settings.Settings;
 import io.ukehi.internal.statemachine.PushReader;
 import io.ukehi.internal.statemachine.Verdict;
@@ -15,16 +14,21 @@ import io.ukehi.once.Settlement;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachine;
 import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.testkit.Step.Kind;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -40,7 +44,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * input. After each step it compares their replies, {@link StateMachine#stateDigest() digests} and messages, and throws
  * {@link AssertionError} if they differ. So it finds a state machine that depends on a clock or on randomness, a query
  * that changes the state, and the usual mistakes in snapshots: see {@link #restart()}. If the state machine throws, the
- * tester's method throws a {@link StateMachineException}.
+ * tester's method throws a {@link StateMachineException}. If it makes a {@link #reports() report}, such as that of a
+ * refused timer, the step takes effect and then throws {@link AssertionError}.
  * <p>
  * A command may be up to 1023 KiB long. The log of all commands stays in memory. A tester is not thread-safe.
  *
@@ -48,33 +53,68 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class StateMachineTester<M extends StateMachine>
 {
-    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
-
+    private final Supplier<M> factory;
     /** The first one restarts from snapshots, the second one replays the whole log. */
-    private final List<MemberInMemory<M>> members;
-    /** The test's steps since the last restart. */
+    private List<MemberInMemory<M>> members;
+    /** All steps of the test, from the start on. */
     private final List<Step> steps = new ArrayList<>();
+    private final Reports reports = new Reports();
     private final SnapshotDrill snapshotDrill;
     private final LagDrill lagDrill;
+    private VersionDrill versionDrill;
+    /** The number of steps up to and including the last start or restart. */
+    private int drilledCount;
+    private int maxVersion;
+    private Function<byte[], String> commandTexts = LagDrill::hex;
 
-    /** @param factory a supplier that returns a new state machine with an empty state at each call. */
+    /**
+     * Begins at the state machine's highest version, as a new cluster does.
+     *
+     * @param factory a supplier that returns a new state machine with an empty state at each call.
+     */
     public StateMachineTester(final Supplier<M> factory)
     {
+        this(factory, MemberInMemory.HIGHEST);
+    }
+
+    /**
+     * Begins at a state machine version, and stays there until {@link #upgrade}, as a cluster with an older member
+     * does.
+     *
+     * @throws IllegalArgumentException if the state machine does not run that version.
+     */
+    public StateMachineTester(final Supplier<M> factory, final int version)
+    {
         Settings.checkJvm();
-        members = List.of(start(factory), start(factory));
+        this.factory = factory;
         snapshotDrill = new SnapshotDrill(() -> start(factory));
-        lagDrill = new LagDrill(StateMachineTester::start, factory::get);
+        lagDrill = new LagDrill(this::start, factory::get);
+        begin(version);
         if (machine() == members.getLast().machine)
         {
             throw new IllegalArgumentException("the factory must make a new state machine at each call");
         }
     }
 
-    private static <M extends StateMachine> MemberInMemory<M> start(final Supplier<M> factory)
+    private void begin(final int version)
     {
-        final MemberInMemory<M> member = new MemberInMemory<>(factory, ChronoUnit.NANOS.between(Instant.EPOCH, START));
-        member.start();
-        return member;
+        maxVersion = version;
+        reports.failsAtDroppedWrite = MemberInMemory.HIGHEST != version;
+        members = List.of(start(factory), start(factory));
+        versionDrill = new VersionDrill(factory, versionInForce());
+        steps.clear();
+        onStarted(Kind.START);
+    }
+
+    private void onStarted(final Kind kind)
+    {
+        steps.add(new Step(kind, versionInForce()));
+        drilledCount = steps.size();
+    }
+
+    private <T extends StateMachine> MemberInMemory<T> start(final Supplier<T> machines)
+    {
+        return new MemberInMemory<>(machines).start(maxVersion);
     }
 
     /** Returns the state machine, so that the test can inspect it. Each {@link #restart()} creates a new one. */
@@ -86,7 +126,7 @@ public final class StateMachineTester<M extends StateMachine>
     /** Applies a client's command, and returns the reply. The first command opens the client's session. */
     public byte[] apply(final byte[] command)
     {
-        return send(EntryType.SESSION_COMMAND, new byte[0], command).reply();
+        return send(Kind.COMMAND, new byte[0], command).reply();
     }
 
     /**
@@ -101,7 +141,7 @@ public final class StateMachineTester<M extends StateMachine>
         final UnsafeBuffer head = new UnsafeBuffer(new byte[KeyedCommandEntryEncoder.BLOCK_LENGTH + key.length()]);
         new KeyedCommandEntryEncoder().wrap(head, 0).keyLength((short)key.length());
         key.putInto(head, KeyedCommandEntryEncoder.BLOCK_LENGTH);
-        final MemberInMemory.Result result = send(EntryType.KEYED_COMMAND, head.byteArray(), command);
+        final MemberInMemory.Result result = send(Kind.KEYED, head.byteArray(), command);
         return switch (result.verdict())
         {
             case APPLIED, REPEATED ->
@@ -129,7 +169,7 @@ public final class StateMachineTester<M extends StateMachine>
         final UnsafeBuffer head = new UnsafeBuffer(new byte[SettleEntryEncoder.BLOCK_LENGTH + key.length()]);
         new SettleEntryEncoder().wrap(head, 0).firstSentNs(firstSentNs).ageNs(0);
         key.putInto(head, SettleEntryEncoder.BLOCK_LENGTH);
-        final MemberInMemory.Result result = send(EntryType.SETTLE, head.byteArray(), new byte[0]);
+        final MemberInMemory.Result result = send(Kind.SETTLE, head.byteArray(), new byte[0]);
         return switch (result.verdict())
         {
             case REPEATED -> new Settlement.Applied(result.index(), result.token(), result.reply());
@@ -152,11 +192,12 @@ public final class StateMachineTester<M extends StateMachine>
             throw new IllegalArgumentException("a sender's name has " + Sender.NAME_RULE + ": \"" + name + "\"");
         }
         members.getLast().takeName(name);
-        steps.add(Step.withoutReply(member -> member.takeName(name)));
+        steps.add(new Step(Kind.SENDER, 0, name.getBytes(StandardCharsets.UTF_8), Step.NONE));
         final List<NumberedReply> replies = members.getFirst().takeName(name).stream()
             .filter(kept -> Verdict.APPLIED == kept.verdict() && kept.number() > 0)
             .map(kept -> new NumberedReply(kept.number(), kept.index(), kept.token(), kept.reply())).toList();
         compareStates("after a sender has taken its name");
+        reports.takeFrom(members);
         return new TestedSender(name, replies, members.getFirst());
     }
 
@@ -183,7 +224,7 @@ public final class StateMachineTester<M extends StateMachine>
         }
         final UnsafeBuffer head = new UnsafeBuffer(new byte[NumberedCommandEntryEncoder.BLOCK_LENGTH]);
         new NumberedCommandEntryEncoder().wrap(head, 0).number(number);
-        final MemberInMemory.Result result = send(EntryType.NUMBERED_COMMAND, head.byteArray(), command);
+        final MemberInMemory.Result result = send(Kind.NUMBERED, head.byteArray(), command);
         if (Verdict.APPLIED != result.verdict())
         {
             throw new IllegalStateException("the number " + number + " is not above the sender's last applied one");
@@ -191,16 +232,17 @@ public final class StateMachineTester<M extends StateMachine>
         return result.reply();
     }
 
-    private MemberInMemory.Result send(final int type, final byte[] head, final byte[] command)
+    private MemberInMemory.Result send(final Kind kind, final byte[] head, final byte[] command)
     {
+        final Step step = new Step(kind, 0, head, command.clone());
         final List<MemberInMemory.Result> results = new ArrayList<>();
         compared("replies to a command", member ->
         {
-            results.add(member.apply(type, head, command));
+            results.add(step.sendTo(member));
             return List.of(results.getLast().reply());
         });
-        final byte[] copy = command.clone();
-        steps.add(member -> member.apply(type, head, copy).reply());
+        steps.add(step);
+        reports.takeFrom(members);
         return results.getFirst();
     }
 
@@ -219,6 +261,7 @@ public final class StateMachineTester<M extends StateMachine>
                 "gets a query, so onQuery must not change the state: send a command instead");
         }
         lagDrill.remember(query);
+        reports.takeFrom(members);
         return answer;
     }
 
@@ -228,28 +271,43 @@ public final class StateMachineTester<M extends StateMachine>
         return Instant.EPOCH.plusNanos(members.getFirst().nowNs);
     }
 
-    /** Advances the cluster time. Each timer fires at its deadline, including timers that other timers set. */
+    /**
+     * Advances the cluster time, and fires the timers, including those that other timers set. A timer fires at its
+     * deadline, unless others follow within 10 ms. As in a node, such timers fire in one entry and share its index and
+     * its time, which is the last of their deadlines.
+     */
     public void advance(final Duration time)
+    {
+        pass(Kind.ADVANCE, time);
+    }
+
+    /** Advances the cluster time at once, as an outage does. All timers that are due then fire late and together. */
+    public void jump(final Duration time)
+    {
+        pass(Kind.JUMP, time);
+    }
+
+    private void pass(final Kind kind, final Duration time)
     {
         if (time.isNegative())
         {
             throw new IllegalArgumentException("time never goes back: " + time);
         }
-        final long untilNs = Math.addExact(members.getFirst().nowNs, time.toNanos());
-        onAll(member -> member.advanceTo(untilNs), "after timers");
+        onAll(new Step(kind, time.toNanos()), "after timers");
     }
 
     /** Ends the client's session, as when the client closes or is lost. The next command opens another one. */
     public void closeSession()
     {
-        onAll(MemberInMemory::closeSession, "after the end of a session");
+        onAll(new Step(Kind.CLOSE, 0), "after the end of a session");
     }
 
-    private void onAll(final Consumer<MemberInMemory<?>> step, final String when)
+    private void onAll(final Step step, final String when)
     {
-        members.forEach(step);
-        steps.add(Step.withoutReply(step));
+        members.forEach(step::runOn);
+        steps.add(step);
         compareStates(when);
+        reports.takeFrom(members);
     }
 
     /** Returns the messages that the state machine has pushed to the client's current session, oldest first. */
@@ -276,17 +334,24 @@ public final class StateMachineTester<M extends StateMachine>
      * Before that, the tester repeats the steps since the last restart on further instances, to test their snapshots.
      * Its writer refuses each record once, commands arrive while a task is open if the state machine allows that, and
      * instances that have missed some commands load a snapshot over their older state, and go on. These also get the
-     * test's newest queries, before and after each load.
+     * test's newest queries, before and after each load. Further instances repeat the steps at up to four older state
+     * machine versions, to find a command that writes something newer and is refused for it.
      *
      * @return false if the state machine has no snapshots. Then both apply all commands again.
      */
     public boolean restart()
     {
+        return restartAt(maxVersion);
+    }
+
+    private boolean restartAt(final int version)
+    {
+        final List<Step> news = List.copyOf(steps.subList(drilledCount, steps.size()));
         final long digest = machine().stateDigest();
         withSnapshots(this::compareSnapshots);
-        withSnapshots(() -> snapshotDrill.run(steps));
+        withSnapshots(() -> snapshotDrill.run(news, version));
         final boolean hasSnapshot = members.getFirst().takeSnapshot();
-        members.forEach(MemberInMemory::restart);
+        members.forEach(member -> member.restart(version));
         if (digest != members.getFirst().recoveredDigest)
         {
             throw new AssertionError("the digest was " + digest + " before the restart, and is " +
@@ -296,9 +361,138 @@ public final class StateMachineTester<M extends StateMachine>
         compareStates("after a restart");
         withSnapshots(this::compareSnapshots);
         // Last, because the other checks can name a mistake more exactly.
-        withSnapshots(() -> lagDrill.run(steps));
-        steps.clear();
+        withSnapshots(() -> lagDrill.run(news, version));
+        maxVersion = version;
+        onStarted(Kind.RESTART);
+        members.getFirst().reports.addAll(versionDrill.run(news, machine().lowestRulesVersion()));
+        reports.takeFrom(members);
         return hasSnapshot;
+    }
+
+    /** Returns the state machine version in force. */
+    public int versionInForce()
+    {
+        return members.getFirst().version;
+    }
+
+    /**
+     * Makes a {@link #restart()}, and then puts a higher state machine version in force.
+     *
+     * @throws IllegalArgumentException if the version is not higher, or the state machine does not run it.
+     */
+    public void upgrade(final int version)
+    {
+        members.getFirst().checkVersion(version);
+        if (version <= versionInForce())
+        {
+            throw new IllegalArgumentException("the version " + versionInForce() + " is in force, so " + version +
+                " is no upgrade: pass a lower version when you create the tester");
+        }
+        restartAt(version);
+    }
+
+    /** Returns what a node would have passed to its error handler, such as refused events, oldest first. */
+    public List<Throwable> reports()
+    {
+        reports.takeFrom(members);
+        return List.copyOf(reports.all);
+    }
+
+    /** From now on, a report does not fail the test if its text contains the given one. */
+    public void allowReports(final String text)
+    {
+        reports.allowed.add(Objects.requireNonNull(text, "text"));
+    }
+
+    /** Sets how the failure of a history shows a command. The default shows its first bytes. */
+    public void describeCommands(final Function<byte[], String> describer)
+    {
+        commandTexts = Objects.requireNonNull(describer, "describer");
+    }
+
+    /**
+     * If the file does not exist, records the test's steps and their results in it, and fails once. Keep the file under
+     * version control. If it exists, runs the file's steps at their recorded versions on a new state machine, and
+     * compares the results. The file is never overwritten, and this tester's state does not change.
+     *
+     * @throws AssertionError           with the first step that leaves another state, other timers or other messages.
+     *                                  A step with only another reply is a {@link #reports() report}.
+     * @throws IllegalArgumentException if the file is damaged.
+     * @throws UncheckedIOException     if the file cannot be read or written.
+     */
+    public void checkHistory(final Path file)
+    {
+        if (Files.notExists(file))
+        {
+            HistoryFile.write(record(), file);
+            throw new AssertionError(file + " did not exist and has now been written: " +
+                "put it under version control, and run the test again");
+        }
+        final History.Findings findings = HistoryFile.read(file).replay(factory, file.toString(), commandTexts);
+        reports.failsAtDroppedWrite = true;
+        reports.add(Stream.concat(findings.otherReplies().stream(), findings.reports().stream()).toList());
+    }
+
+    /**
+     * Checks an existing file as {@link #checkHistory} does, and then continues from its last step and version. So a
+     * test can {@link #upgrade} the state that an earlier release has left.
+     *
+     * @throws IllegalStateException if this tester has made a step already.
+     */
+    public void replay(final Path file)
+    {
+        if (steps.size() > 1)
+        {
+            throw new IllegalStateException("a history begins with an empty state: replay it in a new tester");
+        }
+        final History history = HistoryFile.read(file);
+        reports.add(history.replay(factory, file.toString(), commandTexts).otherReplies());
+        members.forEach(MemberInMemory::stop);
+        history.results().forEach(result -> repeat(result.step()));
+    }
+
+    private void repeat(final Step step)
+    {
+        if (Kind.START == step.kind())
+        {
+            begin((int)step.number());
+        }
+        else if (Kind.RESTART != step.kind())
+        {
+            onAll(step, "in a replay");
+        }
+        else
+        {
+            restartAt((int)step.number());
+        }
+    }
+
+    /**
+     * Repeats the test's steps in new JVMs, and compares the states and the replies. That finds what differs only
+     * between JVMs: the order of {@code Set.copyOf} or {@code Map.of}, the hash codes of enumerations, the locale and
+     * the time zone.
+     *
+     * @param count the number of JVMs, 1 or more. A set of two elements has another order in half of them.
+     * @throws AssertionError        with the first step that differs.
+     * @throws IllegalStateException if the state machine's class has no constructor without parameters, or is not on
+     *                               the class path.
+     */
+    public void checkInOtherJvms(final int count)
+    {
+        if (count < 1)
+        {
+            throw new IllegalArgumentException("the number of JVMs must be 1 or more, but is " + count);
+        }
+        OtherJvm.check(record(), machine().getClass(), count);
+    }
+
+    private History record()
+    {
+        if (1 == steps.size())
+        {
+            throw new IllegalStateException("the test has made no step that could be recorded: apply commands first");
+        }
+        return History.of(steps, factory, 0 != machine().stateDigest());
     }
 
     /** These checks call the state machine past its replica, which would otherwise name what it throws. */

@@ -3,13 +3,14 @@ package io.ukehi.typed;
 import io.ukehi.once.RequestKey;
 import io.ukehi.records.Codec;
 import io.ukehi.records.Schema;
-import io.ukehi.table.RefusedException.Reason;
 import io.ukehi.testkit.StateMachineTester;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs a {@link TypedMachine} in a unit test. It gives records to a {@link StateMachineTester}, so it compares two
@@ -29,15 +30,23 @@ public final class TypedTester<C, Q, R>
 {
     private final StateMachineTester<TypedMachine<C, Q, R>> tester;
 
-    private TypedTester(final Supplier<? extends TypedMachine<C, Q, R>> factory)
+    private TypedTester(final StateMachineTester<TypedMachine<C, Q, R>> tester)
     {
-        tester = new StateMachineTester<>(factory::get);
+        this.tester = tester;
+        tester.describeCommands(this::describe);
     }
 
-    /** Creates a tester. The factory must return a new machine at each call. */
+    /** Creates a tester at the highest version. The factory must return a new machine at each call. */
     public static <C, Q, R> TypedTester<C, Q, R> of(final Supplier<? extends TypedMachine<C, Q, R>> factory)
     {
-        return new TypedTester<>(factory);
+        return new TypedTester<>(new StateMachineTester<TypedMachine<C, Q, R>>(factory::get));
+    }
+
+    /** Creates a tester that stays at a state machine version until {@link #upgrade}. */
+    public static <C, Q, R> TypedTester<C, Q, R> of(
+        final Supplier<? extends TypedMachine<C, Q, R>> factory, final int version)
+    {
+        return new TypedTester<>(new StateMachineTester<TypedMachine<C, Q, R>>(factory::get, version));
     }
 
     /**
@@ -83,10 +92,16 @@ public final class TypedTester<C, Q, R>
         return tester.now();
     }
 
-    /** Advances the cluster time. Each timer fires at its deadline. */
+    /** Advances the cluster time, and fires timers as {@link StateMachineTester#advance} does. */
     public void advance(final Duration time)
     {
         tester.advance(time);
+    }
+
+    /** Advances the cluster time at once, as an outage does. All timers that are due then fire late and together. */
+    public void jump(final Duration time)
+    {
+        tester.jump(time);
     }
 
     /** Replaces both machines. One loads a snapshot, and the other applies all commands again. */
@@ -95,22 +110,71 @@ public final class TypedTester<C, Q, R>
         tester.restart();
     }
 
+    /** Restarts, and puts a higher state machine version in force. See {@link StateMachineTester#upgrade}. */
+    public void upgrade(final int version)
+    {
+        tester.upgrade(version);
+    }
+
+    /** Returns what a node would have reported, such as refused events and dropped writes, oldest first. */
+    public List<Throwable> reports()
+    {
+        return tester.reports();
+    }
+
+    /** From now on, a report does not fail the test if its text contains the given one. */
+    public void allowReports(final String text)
+    {
+        tester.allowReports(text);
+    }
+
+    /** Records the test in a new file, or checks an existing one. See {@link StateMachineTester#checkHistory}. */
+    public void checkHistory(final Path file)
+    {
+        tester.checkHistory(file);
+    }
+
+    /** Checks a recorded history, and continues from its end. See {@link StateMachineTester#replay}. */
+    public void replay(final Path file)
+    {
+        tester.replay(file);
+    }
+
+    /** Repeats the test's steps in new JVMs. See {@link StateMachineTester#checkInOtherJvms}. */
+    public void checkInOtherJvms(final int count)
+    {
+        tester.checkInOtherJvms(count);
+    }
+
     /** Ends the client's session. The next command opens another one. */
     public void closeSession()
     {
         tester.closeSession();
     }
 
-    /** Returns the messages to the client's current session, oldest first. */
+    /** Returns the messages to the client's current session, as {@link #published} does for a topic. */
     public <M> List<M> pushed(final Codec<M> codec)
     {
-        return tester.pushed().stream().map(codec::decode).toList();
+        return select(tester.pushed(), codec);
     }
 
-    /** Returns the messages of a topic, oldest first. */
+    /**
+     * Returns the messages of a topic, oldest first. A {@link MessageType#numberedCodec} selects those of its type, and
+     * any other codec selects those without a number.
+     */
     public <M> List<M> published(final long topic, final Codec<M> codec)
     {
-        return tester.published(topic).stream().map(codec::decode).toList();
+        return select(tester.published(topic), codec);
+    }
+
+    private <M> List<M> select(final List<byte[]> messages, final Codec<M> codec)
+    {
+        return messages.stream().filter(message ->
+        {
+            final IntStream number = MessageType.numberOf(new UnsafeBuffer(message), 0, message.length).stream();
+            return codec instanceof final NumberedCodec<M> numbered ?
+                number.anyMatch(found -> found == numbered.number()) : number.noneMatch(tester.machine()::hasNumbered);
+        }).map(codec::decode).toList();
     }
 
     /**
@@ -141,7 +205,18 @@ public final class TypedTester<C, Q, R>
         return tester.machine().codecs();
     }
 
-    /** Adds the name of the component, which no reply may contain. */
+    private String describe(final byte[] command)
+    {
+        try
+        {
+            return String.valueOf(codecs().commands().decode(command));
+        }
+        catch (final RuntimeException ex)
+        {
+            return "that this build cannot decode (" + ex.getMessage() + ")";
+        }
+    }
+
     private <T> T explained(final Supplier<T> step)
     {
         final Encoder encoder = tester.machine().encoder;
@@ -152,8 +227,7 @@ public final class TypedTester<C, Q, R>
         }
         catch (final Refused refusal)
         {
-            throw Reason.NOT_ENCODABLE == refusal.reason() && null != encoder.lastFailure ?
-                new Refused(Reason.NOT_ENCODABLE, encoder.lastFailure.getMessage()) : refusal;
+            throw encoder.explained(refusal);
         }
     }
 }
