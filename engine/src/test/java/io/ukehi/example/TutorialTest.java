@@ -21,7 +21,7 @@ class TutorialTest
     {
         final List<String> parts = Pattern.compile("(?s)```java\n(.*?)```").matcher(Manual.page("tutorial.md"))
             .results().map(block -> block.group(1)).toList();
-        assertEquals(10, parts.size());
+        assertEquals(11, parts.size());
         parts.forEach(part -> assertTrue(Manual.isExcerpt(part), part));
     }
 
@@ -38,6 +38,6 @@ class TutorialTest
     @Test
     void shouldShowTypedProgramsThatCompile(@TempDir final Path directory)
     {
-        assertEquals(2, PagePrograms.compile(Manual.page("typed.md"), directory));
+        assertEquals(4, PagePrograms.compile(Manual.page("typed.md"), directory));
     }
 }

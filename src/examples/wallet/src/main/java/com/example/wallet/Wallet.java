@@ -46,10 +46,11 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
             }
             case Hold c ->
             {
-                context.schedule(context.index(), Duration.ofMillis(within(c.ttlMs(), MAX_TTL_MS)));
-                holds.put(context.index(), c);
+                final long holdId = versionInForce() < 1 ? context.index() : context.newUniqueId();
+                context.schedule(holdId, Duration.ofMillis(within(c.ttlMs(), MAX_TTL_MS)));
+                holds.put(holdId, c);
                 change(existing(c.account()), -within(c.amount(), MAX_AMOUNT), c.amount());
-                yield new Result(context.index(), c.amount());
+                yield new Result(holdId, c.amount());
             }
             case Capture c -> release(c.holdId(), existing(c.to()), context);
         };
@@ -69,6 +70,13 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
             case Balance q -> accounts.get(existing(q.account())).map(a -> new Result(a.available(), a.held())).get();
             case Totals q -> new Result(accounts.values().mapToLong(a -> a.available() + a.held()).sum(), 0);
         };
+    }
+
+    /** Version 1 has changed the ids of holds. */
+    @Override
+    protected int logicVersion()
+    {
+        return 1;
     }
 
     private Result release(final long holdId, final String to, final Context context)

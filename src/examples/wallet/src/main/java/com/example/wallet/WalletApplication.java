@@ -45,7 +45,6 @@ public class WalletApplication
             .POST("/captures", r -> send(wallet, r.body(Capture.class)))
             .GET("/accounts/{id}", r -> ok().body(wallet.query(new Balance(r.pathVariable("id"))).join().value()))
             .GET("/totals", r -> ok().body(wallet.query(new Totals()).join().value()))
-            .GET("/outcomes/{key}", r -> settle(wallet, r.pathVariable("key")))
             .DELETE("/outcomes/{key}", r -> settle(wallet, r.pathVariable("key")))
             .onError(IllegalArgumentException.class, (error, r) -> badRequest().body(error.getMessage()))
             .build();

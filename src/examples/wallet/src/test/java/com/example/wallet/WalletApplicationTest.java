@@ -73,6 +73,13 @@ class WalletApplicationTest
     }
 
     @Test
+    void shouldNotCancelARequestWhenACustomerPollsItsOutcome() throws Exception
+    {
+        expect(404, "", "GET /outcomes/d4", "");
+        expect(200, "'repeated':false", "POST /deposits", "{'key':'d4','account':'dave','amount':1}");
+    }
+
+    @Test
     void shouldRememberARefusal() throws Exception
     {
         expect(422, "'detail':'NO_SUCH_ACCOUNT'", "POST /transfers", "{'key':'t1','from':'x','to':'y','amount':1}");
