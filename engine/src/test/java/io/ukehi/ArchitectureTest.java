@@ -301,6 +301,8 @@ class ArchitectureTest
     void shouldNeverEndTheProcessOfAnApplication()
     {
         noClasses().that().resideOutsideOfPackage(BASE + ".internal.cli")
+            // It ends only the process that the test kit has started for it.
+            .and().doNotHaveFullyQualifiedName("io.ukehi.testkit.OtherJvm")
             .should().callMethodWhere(describe("the process is ended",
                 call -> call.getTargetOwner().isAssignableTo(System.class) && "exit".equals(call.getName()) ||
                     call.getTargetOwner().isEquivalentTo(Runtime.class) && call.getName().matches("exit|halt")))

@@ -83,6 +83,8 @@ class LinksPageTest
     {
         final Set<String> missing = new TreeSet<>();
         final Set<String> found = new TreeSet<>();
+        // An annotation of Spring Boot.
+        found.add("SpringBootTest.java");
         Repository.sources("test").forEach(file -> found.add(file.getFileName().toString()));
         found.addAll(List.of(Repository.ROOT.resolve("src/examples/wallet/src/test/java/com/example/wallet").toFile()
             .list()));

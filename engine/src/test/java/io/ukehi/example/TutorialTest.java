@@ -21,7 +21,7 @@ class TutorialTest
     {
         final List<String> parts = Pattern.compile("(?s)```java\n(.*?)```").matcher(Manual.page("tutorial.md"))
             .results().map(block -> block.group(1)).toList();
-        assertEquals(11, parts.size());
+        assertEquals(12, parts.size());
         parts.forEach(part -> assertTrue(Manual.isExcerpt(part), part));
     }
 

@@ -171,6 +171,13 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             super.onRulesVersion(inForce);
         }
 
+        /** An exception is a bug, so it ends the test even if a node would go on. */
+        @Override
+        public boolean undoCallback()
+        {
+            return false;
+        }
+
         @Override
         public void onStart(final Services services)
         {

@@ -43,7 +43,7 @@ import org.agrona.DirectBuffer;
  * }
  * }</pre>
  * <b>Keep all state in tables</b>, and let it depend only on the commands. Throw a {@link Refused} to end a command
- * with nothing changed. Any other exception stops the node, as {@link TableMachine} explains.
+ * with nothing changed. Any other exception stops the node, unless you override {@link #failsAlone()}.
  * <p>
  * The machine itself refuses bytes that it cannot decode, before a subclass sees them. It also refuses a command whose
  * rows, messages or reply cannot be encoded or exceed a limit. All codecs get the state machine version in force, so

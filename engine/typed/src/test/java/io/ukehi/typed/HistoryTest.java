@@ -2,6 +2,10 @@ package io.ukehi.typed;
 
 import io.ukehi.once.RequestKey;
 import io.ukehi.records.Codec;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.StateMachine;
+import io.ukehi.testkit.StateMachineTester;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.ukehi.typed.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -168,6 +174,36 @@ class HistoryTest
         Files.delete(file);
         assertThrows(UncheckedIOException.class, () -> tester.replay(file));
         assertThrows(IllegalStateException.class, () -> tester.checkHistory(file));
+    }
+
+    private static StateMachineTester<StateMachine> withoutDigest(final int roundsUpFrom, final boolean hasSnapshots)
+    {
+        return new StateMachineTester<>(() -> new ForwardingStateMachine(new Second(roundsUpFrom, "", 1))
+        {
+            @Override
+            public long stateDigest()
+            {
+                return 0;
+            }
+
+            @Override
+            public SnapshotTask onTakeSnapshot()
+            {
+                return hasSnapshots ? super.onTakeSnapshot() : null;
+            }
+        }, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldCompareSnapshotsOrRepliesWithoutADigest(final boolean hasSnapshots) throws IOException
+    {
+        Files.delete(file);
+        final StateMachineTester<StateMachine> tester = withoutDigest(1, hasSnapshots);
+        tester.apply(Codec.of(Order.class).encode(new Order(11)));
+        assertFails(() -> tester.checkHistory(file), "has now been written");
+        second(1, "", 1).checkHistory(file);
+        assertFails(() -> withoutDigest(0, hasSnapshots).checkHistory(file), "the state differs after step 1");
     }
 
     private static final class Unordered extends First

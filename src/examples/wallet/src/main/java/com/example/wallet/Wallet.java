@@ -72,6 +72,12 @@ class Wallet extends TypedMachine<Wallet.Command, Wallet.Query, Wallet.Result>
         };
     }
 
+    @Override
+    protected boolean failsAlone()
+    {
+        return true;
+    }
+
     /** Version 1 has changed the ids of holds. */
     @Override
     protected int logicVersion()
