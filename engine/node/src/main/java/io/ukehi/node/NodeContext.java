@@ -809,7 +809,7 @@ public final class NodeContext
 
     /**
      * The time between two checks of the members' states under load. A check also follows the last command after a
-     * tenth of this time. With 0 this member compares only its snapshots, and no replay.
+     * tenth of this time. With 0 on all members, they compare only their snapshots, and no replay.
      */
     public NodeContext checkIntervalNs(final long value)
     {
@@ -849,8 +849,8 @@ public final class NodeContext
 
     /**
      * The commands or events that this member passes over because they throw, such as {@code 4711.0-9f3c2a10}, with
-     * commas between them. Copy each value from the message of a member that has stopped. Once a majority has passed
-     * over an entry, the log records that, and the setting is no longer needed.
+     * commas between them. Copy each value from the message of a member that has stopped. The log records what
+     * a majority has passed over. So a member no longer needs the setting once it has applied later entries.
      */
     public NodeContext skipEntry(final String value)
     {

@@ -176,6 +176,12 @@ final class ReplicaEvents extends ClientReplies
     }
 
     @Override
+    public void onUndecided(final String message)
+    {
+        errors.onError(new ClusterException(message));
+    }
+
+    @Override
     public void onReported(final Throwable problem)
     {
         problems.report(problem.getClass(), () -> problem);

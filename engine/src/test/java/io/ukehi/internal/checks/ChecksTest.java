@@ -114,7 +114,7 @@ class ChecksTest extends ThreeMembers
         final long index = offer("pay");
         load(300, 1);
         run(2000);
-        one.assertStopped("table 7", "begins with entry " + index + ".");
+        one.assertStopped("table 7", "begins with entry " + index + ".", "It was the leader");
         assertContains(two.warnings, "member 1 in table 7", "entry " + index + ".", "the other member stops");
         assertEquals("301 orders", two.query());
         assertEquals("301 orders", three.query());
@@ -198,6 +198,53 @@ class ChecksTest extends ThreeMembers
         all.forEach(member -> member.accept = null);
         restartAll(() -> new Build().fee("2"));
         assertAllHave(3);
+    }
+
+    @Test
+    void shouldKeepTheWayBackWhenOnlyOneMemberAcceptsADifference()
+    {
+        begin(Build::new);
+        three.accept = "1-" + (send("pay") + 1);
+        three.start(new Build().fee("2"));
+        run(3000);
+        send("order");
+        three.assertStopped("table 7");
+
+        three.start(new Build());
+        run(1000);
+        assertAllHave(2);
+    }
+
+    @Test
+    void shouldNotLetAMemberWithoutChecksSettleADispute()
+    {
+        three.intervalNs = 0;
+        begin(new Build(), new Build().fee("2"), new Build());
+        send("pay");
+        assertEquals("REJECTED_STATES_DIFFER", two.query());
+    }
+
+    @Test
+    void shouldBoundTheLogDuringADispute()
+    {
+        snapshots = AT_EACH_ENTRY.amortized(0, 4096);
+        begin(new Build(), new Build().fee("2"), new Build().fee("3"));
+        final long index = send("pay");
+        load(200, 10);
+        assertTrue(one.store.newest().index() >= index);
+    }
+
+    @Test
+    void shouldNotRepeatASlowDigestForEachNewLeader()
+    {
+        begin(() -> plain(new Build(), 500 * MS));
+        for (int id = 2; id <= 3; id++)
+        {
+            digestCount = 0;
+            leader().replica.raft().transferLeadership(id);
+            run(1000);
+        }
+        assertEquals(0, digestCount);
     }
 
     @Test

@@ -146,6 +146,26 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
+    void shouldNameTheMemberThatASkippedEntryWaitsFor()
+    {
+        final List<Member> founders = List.of(one, two);
+        founders.forEach(member -> member.start(faulty()));
+        run(2000);
+        final Member leader = leader();
+        send("pay");
+        leader.assertStopped("cannot fail alone");
+        final String value = leader.advised("ukehi.skip.entry");
+        all.forEach(member -> member.skip = value);
+        founders.forEach(member -> member.start(faulty()));
+        run(7000);
+        assertContains(one.warnings, "start member 3");
+
+        three.start(faulty());
+        run(3000);
+        assertAllHave(0);
+    }
+
+    @Test
     void shouldStopAtAnError()
     {
         begin(Build::new);

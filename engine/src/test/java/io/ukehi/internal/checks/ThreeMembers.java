@@ -233,6 +233,12 @@ abstract class ThreeMembers
         }
 
         @Override
+        public void onUndecided(final String message)
+        {
+            warnings.add(message);
+        }
+
+        @Override
         public void onCallFailed(final StateMachineException exception)
         {
             warnings.add(exception.getMessage());

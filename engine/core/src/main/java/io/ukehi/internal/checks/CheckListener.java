@@ -24,4 +24,9 @@ public interface CheckListener
     default void onCallSkipped(final long index)
     {
     }
+
+    /** This member has waited for seconds after a failed call. */
+    default void onUndecided(final String message)
+    {
+    }
 }

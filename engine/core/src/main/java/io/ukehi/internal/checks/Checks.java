@@ -8,6 +8,7 @@ import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.internal.statemachine.EntryWatcher;
+import io.ukehi.raft.Role;
 import org.agrona.DirectBuffer;
 
 /**
@@ -52,6 +53,10 @@ public final class Checks implements EntryWatcher
     /** A commit index of the leader that this member's log has reached, and the next one that it must reach. */
     private long reachedIndex;
     private long soughtIndex;
+    private long leaderIndex;
+    /** When the commit index last rose, or the disk last had room. */
+    private long advancedNs;
+    private long lastCommitIndex;
 
     public Checks(
         final int memberId,
@@ -141,12 +146,9 @@ public final class Checks implements EntryWatcher
             digester.leaveOut();
             return true;
         }
-        digester.take(index);
-        if (digester.isSlow())
-        {
-            // The other members are as busy, so their silence is no reason for an election.
-            raft.listening().onCommand();
-        }
+        digester.take(index, nowNs);
+        // A slow digest keeps the other members as busy, so their silence is no reason for an election.
+        raft.listening().onCommand();
         reports.onChanged();
         comparison.withResult(raft.findings().result(), isReplaying, nowNs);
         for (final int id : raft.configuration().members())
@@ -180,10 +182,13 @@ public final class Checks implements EntryWatcher
     private long knownIndex()
     {
         final long commitIndex = raft.commitIndex();
-        final long leaderIndex = raft.leaderCommitIndex();
+        // A follower knows no commit index of a new leader at first.
+        leaderIndex = 0 == raft.leaderCommitIndex() ? leaderIndex : raft.leaderCommitIndex();
+        advancedNs = commitIndex == lastCommitIndex && log.isFull() ? advancedNs : nowNs;
+        lastCommitIndex = commitIndex;
         catchUpIndex = 0 == catchUpIndex ? leaderIndex : catchUpIndex;
         // A member with a full disk gets further entries only after a snapshot.
-        if (commitIndex >= leaderIndex || !areAgreed() || log.isFull())
+        if (commitIndex >= leaderIndex || !areAgreed() || nowNs - advancedNs > raft.longestTimeoutNs())
         {
             reachedIndex = commitIndex;
         }
@@ -203,6 +208,7 @@ public final class Checks implements EntryWatcher
      */
     public int doWork()
     {
+        comparison.ledToIndex = Role.LEADER == raft.role() ? applier.appliedIndex() : comparison.ledToIndex;
         int workCount = comparison.isWrong() ? 0 : failures.doWork(isReplaying, nowNs);
         if (!failures.isContradicted())
         {
@@ -243,7 +249,8 @@ public final class Checks implements EntryWatcher
      */
     public long verify()
     {
-        final long index = areAgreed() && digester.hasDigest() ? applier.failedCalls().changedIndex() : 0;
+        final long index = !areAgreed() || !digester.hasDigest() ? 0 :
+            Math.max(applier.failedCalls().changedIndex(), isUnconfirmed() ? comparison.acceptedIndex + 1 : 0);
         if (index > comparison.verifiedIndex)
         {
             reports.want(index);
@@ -255,6 +262,12 @@ public final class Checks implements EntryWatcher
     public long verifiedIndex()
     {
         return comparison.verifiedIndex;
+    }
+
+    /** Whether the operator has accepted a state that no majority is known to have. */
+    public boolean isUnconfirmed()
+    {
+        return policy.isOn() && comparison.acceptedIndex > 0 && comparison.verifiedIndex <= comparison.acceptedIndex;
     }
 
     /** Whether the member waits for a majority to decide about a failed call. */

@@ -36,10 +36,14 @@ final class Comparison
 
     /** The last check whose result this member has matched, or whose difference the operator has accepted. */
     long verifiedIndex;
+    /** The last entry that this member had applied while it led. */
+    long ledToIndex;
     long stateDifferences;
     long replyDifferences;
     /** Whether the operator has accepted a difference that no snapshot contains yet. */
     boolean hasAccepted;
+    /** The newest result in the log at the last accepted difference. Only a later one can confirm the new state. */
+    long acceptedIndex;
 
     private long loadedIndex;
     private long checkIndex;
@@ -114,6 +118,7 @@ final class Comparison
     void accept(final String departure)
     {
         hasAccepted = true;
+        acceptedIndex = Math.max(1, raft.findings().result().index());
         if (otherStates.add(RECORD))
         {
             stateDifferences++;
@@ -214,13 +219,20 @@ final class Comparison
         final String text = describe(difference.otherId, entries, difference.parts);
         if (isWrong())
         {
-            throw stop(text, entries.from(), null);
+            throw stop(text + ofReplies(entries.from()), entries.from(), null);
         }
         difference = null;
         listener.onStatesDiffer(text + ". " + CAUSES + (verifiedIndex >= entries.to() ?
             ". A majority has the state of member " + memberId + ", so the other member stops" :
             ". No majority is known to have one state. Until one has, members answer only stale queries and finish " +
             "no snapshot unasked. Start all members with the same, deterministic build"));
+    }
+
+    /** A warning if this member has led since an entry that it has applied otherwise than the majority. */
+    String ofReplies(final long fromIndex)
+    {
+        return ledToIndex < fromIndex ? "" : ". It was the leader, so the replies that clients got for entries " +
+            fromIndex + " to " + ledToIndex + " may be wrong";
     }
 
     /** The exception for a departure from what the log records, which has begun at an index or later. */
@@ -230,8 +242,8 @@ final class Comparison
         final long acceptFrom = otherStates.contains(RECORD) ? Math.min(fromIndex, accepted.from()) : fromIndex;
         return new DifferentStateException(departure + ". The member stops. If its build is new, start the earlier " +
             "one, and let the change depend on a new state machine version. If the build is the same, the state " +
-            "machine is not deterministic, or memory is faulty: correct that, and replace the member if it stops " +
-            "again. To change the past on purpose, stop all members and start them with ukehi.check.accept=" +
+            "machine is not deterministic, or memory is faulty. Replace the member if it stops with every build. " +
+            "To change the past on purpose, stop all members and start them with ukehi.check.accept=" +
             acceptFrom + "-" + Math.max(fromIndex, raft.findings().result().index()) +
             " (see the manual's page \"Changing your state machine\")", cause);
     }

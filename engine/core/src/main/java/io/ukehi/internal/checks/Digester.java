@@ -15,6 +15,8 @@ final class Digester implements TableDigests
 {
     /** A digest that takes longer would make a replay with many checks slow. */
     private static final long SLOW_NS = 100_000;
+    /** The pause between two checks is at least this multiple of the time of a digest. */
+    private static final long PAUSE_PER_COST = 1000;
     private static final long UNKNOWN = 0;
     private static final long NO_REPLIES = 1;
 
@@ -26,6 +28,8 @@ final class Digester implements TableDigests
     /** Of the replies since the last check. */
     private long replies;
     private boolean hasDigest;
+    private boolean hasTaken;
+    private long takenNs;
     private long lastCostNs;
     private long costBeforeNs;
 
@@ -70,8 +74,10 @@ final class Digester implements TableDigests
     }
 
     /** Fills the digests for the check that was just applied. */
-    void take(final long index)
+    void take(final long index, final long nowNs)
     {
+        hasTaken = true;
+        takenNs = nowNs;
         digests.reset(index);
         final long machine = policy.isOn() && !applier.decider().isBeginning() ? machineDigest() : 0;
         if (0 != machine)
@@ -109,9 +115,15 @@ final class Digester implements TableDigests
     }
 
     /** The shorter time of the last two digests, so that one pause of the process does not count. */
-    long costNs()
+    private long costNs()
     {
         return Math.min(lastCostNs, costBeforeNs);
+    }
+
+    /** Time until the next check is affordable. It outlasts a term, because a slow digest may have ended that. */
+    long untilAffordableNs(final long nowNs)
+    {
+        return hasTaken ? takenNs + PAUSE_PER_COST * costNs() - nowNs : 0;
     }
 
     boolean isSlow()

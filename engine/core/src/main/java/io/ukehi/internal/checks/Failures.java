@@ -1,6 +1,7 @@
 package io.ukehi.internal.checks;
 
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.ClusterVersion;
 import io.ukehi.internal.raft.DifferentStateException;
 import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.raft.Findings;
@@ -21,6 +22,8 @@ import io.ukehi.internal.statemachine.CommandApplier;
  */
 final class Failures
 {
+    private static final long LONG_WAIT_NS = 5_000_000_000L;
+
     private final int memberId;
     private final Raft raft;
     private final RaftLog log;
@@ -37,6 +40,7 @@ final class Failures
     /** The last entry whose failure was in the log before this member began to apply it. */
     private long announcedIndex;
     private long waitingSinceNs;
+    private long toldIndex;
 
     Failures(
         final int memberId,
@@ -118,14 +122,31 @@ final class Failures
         if (null != own && (raft.findings().result().index() > own.index() || null != raft.findings().nextFailure()))
         {
             depart(own.index(), "a majority has applied it, but it " + (null == applier.failedCalls().thrown() ?
-                "is named in ukehi.skip.entry here" : "throws here: " + applier.failedCalls().thrown().getCause()));
+                "was skipped here. Start the member again, without this entry in ukehi.skip.entry" :
+                "throws here: " + applier.failedCalls().thrown().getCause()));
             return goOn(isReplaying);
         }
         if (null != own && nowNs - waitingSinceNs >= raft.heartbeatIntervalNs())
         {
             reports.want(own.index());
+            tellOfLongWait(own.index(), nowNs);
         }
         return 0;
+    }
+
+    private void tellOfLongWait(final long index, final long nowNs)
+    {
+        if (toldIndex != index && nowNs - waitingSinceNs >= LONG_WAIT_NS)
+        {
+            toldIndex = index;
+            final int awaitedId = ClusterVersion.hasChecks(raft.configuration()) ?
+                ClusterVersion.NOBODY : raft.clusterVersion().awaitedMember();
+            listener.onUndecided("member " + memberId + " applies nothing and answers no query until a majority has " +
+                "decided about entry " + index + ", which has failed or was skipped here. " +
+                (ClusterVersion.NOBODY == awaitedId ?
+                "Start the absent members with the same build and ukehi.skip.entry, and give full disks room" :
+                "That needs Ukehi 0.5.0 on all members: start member " + awaitedId + " with it, or remove the member"));
+        }
     }
 
     private void onFailed(final Failure own, final boolean isReplaying, final long nowNs)
@@ -159,8 +180,9 @@ final class Failures
             if (index != announcedIndex)
             {
                 throw new DifferentStateException("entry " + index + " has failed on a majority, but member " +
-                    memberId + " had applied it already, so its state differs. The member stops. Start it again: " +
-                    "its log now records the failure, so it skips the same calls as the others", null);
+                    memberId + " had applied it already, so its state differs" + comparison.ofReplies(index) +
+                    ". The member stops. Start it again: its log now records the failure, so it skips the same calls " +
+                    "as the others", null);
             }
             depart(index, "other calls of the state machine have failed on a majority than here");
         }

@@ -19,8 +19,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Recorder
 {
     private static final long NEVER = Long.MAX_VALUE;
-    /** The pause between two checks is at least this multiple of the time of a digest. */
-    private static final long PAUSE_PER_COST = 1000;
     private static final int MAX_DOUBLINGS = 6;
     /** Pause after the log has refused an entry. */
     private static final long RETRY_NS = 5_000_000;
@@ -204,7 +202,6 @@ final class Recorder
         }
         final long untilDueNs =
             Math.min(lastChangeNs + policy.quietNs() - nowNs, firstChangeNs + policy.intervalNs() - nowNs);
-        final long untilAffordableNs = 0 == checkIndex ? 0 : checkNs + PAUSE_PER_COST * digester.costNs() - nowNs;
-        return Math.max(untilFreeNs, Math.max(untilDueNs, untilAffordableNs));
+        return Math.max(untilFreeNs, Math.max(untilDueNs, digester.untilAffordableNs(nowNs)));
     }
 }

@@ -17,7 +17,7 @@ final class Tally
     /** In what a report must agree with another one. */
     private enum Question
     {
-        FAILURE, NO_CONTRADICTION, STATE, STATE_AND_REPLIES
+        FAILURE, APPLIED, STATE, STATE_AND_REPLIES
     }
 
     private final Raft raft;
@@ -55,7 +55,26 @@ final class Tally
         {
             return result.copy(report.digests).set(Part.REPLIES, 0).set(Part.KEPT, 0);
         }
-        return null == ofMajority(Question.NO_CONTRADICTION, checkIndex) ? null : result.reset(checkIndex);
+        return null == ofMajority(Question.APPLIED, checkIndex) || haveOtherStates(checkIndex) ?
+            null : result.reset(checkIndex);
+    }
+
+    private boolean haveOtherStates(final long checkIndex)
+    {
+        Digests known = result.reset(checkIndex);
+        for (final int id : raft.configuration().members())
+        {
+            final Digests digests = reports.of(id).digests;
+            if (raft.configuration().isVoter(id) && digests.index() == checkIndex && !digests.isBlank())
+            {
+                if (digests.differsInState(known))
+                {
+                    return true;
+                }
+                known = digests;
+            }
+        }
+        return false;
     }
 
     private Report ofMajority(final Question question, final long checkIndex)
@@ -103,7 +122,7 @@ final class Tally
         return switch (question)
         {
             case FAILURE -> other.failure.equals(report.failure);
-            case NO_CONTRADICTION -> isSameState || a.isBlank();
+            case APPLIED -> true;
             case STATE -> isSameState;
             case STATE_AND_REPLIES ->
                 isSameState && a.get(Part.REPLIES) == b.get(Part.REPLIES) && a.get(Part.KEPT) == b.get(Part.KEPT);

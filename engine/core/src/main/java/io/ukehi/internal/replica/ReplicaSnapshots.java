@@ -76,6 +76,7 @@ final class ReplicaSnapshots
     private long checkIndex;
     private long writtenNs;
     private boolean isNeeded;
+    private long begunBytes;
     /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
     private boolean isUrgent;
     /** Bytes up to the end of the state machine's records, rounded up to a slice; 0 before the first snapshot. */
@@ -313,6 +314,7 @@ final class ReplicaSnapshots
         isUrgent = false;
         isNeeded = schedule.isRequested;
         checkIndex = checks.verify();
+        begunBytes = applier.appliedBytes();
         taskLength = 0;
         hasHandedOver = false;
         skipped.count = 0;
@@ -370,8 +372,8 @@ final class ReplicaSnapshots
     }
 
     /**
-     * Makes a written snapshot durable when its state is checked. It does without the check if the log has no room for
-     * one, or if somebody needs the snapshot and no result is in sight, as without a majority.
+     * Makes a written snapshot durable when its state is checked. If no result is in sight, as without a majority, it
+     * does without one for an operator, in place of a damaged snapshot, and to keep the log within its bounds.
      */
     private int finish(final Raft raft, final long nowNs)
     {
@@ -379,9 +381,12 @@ final class ReplicaSnapshots
         {
             return 0;
         }
-        final boolean isOverdue = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
-            nowNs - writtenNs > CHECK_TIMEOUTS * raft.longestTimeoutNs() && !checks.isVerifying();
-        if (checks.verifiedIndex() < checkIndex && !isOverdue && !log.isFull())
+        final boolean isChecked = checks.verifiedIndex() >= checkIndex && !checks.isUnconfirmed();
+        final boolean isLogLong = log.isFull() || applier.appliedBytes() - begunBytes > policy.maxLogBytes();
+        final boolean isWanted = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
+            !checks.isVerifying() && !checks.isUnconfirmed();
+        final boolean isOverdue = nowNs - writtenNs > CHECK_TIMEOUTS * raft.longestTimeoutNs();
+        if (!isChecked && !(isOverdue && (isLogLong || isWanted)))
         {
             return 0;
         }

@@ -55,6 +55,10 @@ public final class AppliedLimits
         {
             keys.onFirstTerms(entry.term(), entry.clusterTimeNs());
         }
+        if (agreed.rulesVersion() != state.header.rulesVersion)
+        {
+            state.calls.onChange();
+        }
         applyRulesVersion(agreed, entry.index());
         applyLimits(agreed);
     }

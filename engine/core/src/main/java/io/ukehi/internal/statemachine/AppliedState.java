@@ -169,6 +169,7 @@ final class AppliedState
     /** Applies the leader's decision in the present entry. Returns the number of its events. */
     int applyDecision()
     {
+        calls.onChange();
         header.from(0, 0, null);
         services.open();
         try

@@ -51,6 +51,13 @@ public final class FailedCalls
         return true;
     }
 
+    /** The present entry changes the state in a way that cannot be skipped. */
+    void onChange()
+    {
+        number = index == entry.index() ? number : -1;
+        index = entry.index();
+    }
+
     private boolean isSkipped()
     {
         final Findings.Recorded recorded = findings.nextFailure();
@@ -81,8 +88,8 @@ public final class FailedCalls
         return findings.result().index() > index ?
             "A majority has applied this entry, so this build or this machine is at fault. Start the member with the " +
             "earlier build, or correct the state machine" :
-            "Correct the state machine, then start the member again. If all members have stopped here, you can pass " +
-            "over this call instead: start them with ukehi.skip.entry=" +
+            "Correct the state machine, then start the member again. If the call throws on all members, you can pass " +
+            "over it instead: start each member that stops here with ukehi.skip.entry=" +
             new SkippedCall(index, number, entry.frameCrc()) + " (see the manual's page on troubleshooting)";
     }
 
