@@ -80,6 +80,12 @@ public abstract class ForwardingStateMachine implements StateMachine
     }
 
     @Override
+    public void onRulesVersionRaised(final CommandHeader header)
+    {
+        delegate.onRulesVersionRaised(header);
+    }
+
+    @Override
     public void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {

@@ -132,6 +132,17 @@ public interface StateMachine
     }
 
     /**
+     * Called after {@link #onRulesVersion} at the entry that raises the version, and never for a snapshot. So this
+     * method may change the state and use the {@link Services}, for example to begin a migration. The entry may pass
+     * over several versions. An exception stops the node.
+     *
+     * @param header the header of the entry, with the new version. It is reused, and valid only during the call.
+     */
+    default void onRulesVersionRaised(final CommandHeader header)
+    {
+    }
+
+    /**
      * Applies a committed command.
      *
      * @param header the index, term, fencing token, cluster time and sender of the command. It is reused, and valid

@@ -382,6 +382,13 @@ public abstract class TableMachine implements StateMachine
         onEvent(Event.NEW_TERM, header.term(), header.clusterTimeNs(), header, null);
     }
 
+    /** Begins the fills of the new version, so that they need no command. */
+    @Override
+    public final void onRulesVersionRaised(final CommandHeader header)
+    {
+        fills.beginIfDue(header);
+    }
+
     private void onEvent(
         final Event event, final long id, final long timeNs, final CommandHeader header, final SessionEnd reason)
     {

@@ -75,7 +75,6 @@ class FillTest
         tester.advance(Duration.ofSeconds(1));
         assertFalse(isComplete());
         tester.upgrade(1);
-        tester.restart();
         tester.jump(Duration.ofHours(1));
         assertEquals(256, tester.query(0L));
         tester.restart();
@@ -109,7 +108,6 @@ class FillTest
         tester.apply(new Put(0, 300, 1));
         tester.apply(new Put(299, 1, 1000));
         tester.upgrade(1);
-        tester.restart();
         assertFails(() -> tester.advance(Duration.ofSeconds(1)), "the fill of table 2", "too much");
         assertEquals(256, tester.query(0L));
         tester.apply(new Put(299, 1, 1));

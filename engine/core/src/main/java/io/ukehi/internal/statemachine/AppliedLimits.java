@@ -55,12 +55,17 @@ public final class AppliedLimits
         {
             keys.onFirstTerms(entry.term(), entry.clusterTimeNs());
         }
-        if (agreed.rulesVersion() != state.header.rulesVersion)
-        {
-            state.calls.onChange();
-        }
+        final boolean isRaised = agreed.rulesVersion() > state.header.rulesVersion;
         applyRulesVersion(agreed, entry.index());
         applyLimits(agreed);
+        if (isRaised)
+        {
+            state.calls.onChange();
+            state.header.from(0, 0, null);
+            state.services.open();
+            state.run("onRulesVersionRaised", () -> state.stateMachine.onRulesVersionRaised(state.header));
+            state.services.close();
+        }
     }
 
     /**
