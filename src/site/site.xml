@@ -25,6 +25,7 @@
             <item name="Tutorial" href="tutorial.html"/>
             <item name="A ledger on buffers" href="ledger.html"/>
             <item name="Test your state machine" href="test-your-machine.html"/>
+            <item name="Changing your state machine" href="changing.html"/>
             <item name="Order book" href="order-book.html"/>
             <item name="Client" href="client.html"/>
             <item name="Exactly once" href="exactly-once.html"/>
