@@ -74,7 +74,7 @@ public final class Raft implements PeerHandler
         this.introductions = new Introductions(state, runIds, doubt);
         this.reads = new ReadIndex(state, listener);
         this.leadership = new Leadership(state, tokens, doubt, reads);
-        this.rules = new RulesControl(state, leadership.changes, tokens, bootstrap);
+        this.rules = new RulesControl(state, leadership.changes, tokens, bootstrap::want);
         this.election = new Election(state, leadership, doubt);
         this.follower = new Follower(state, doubt, tokens);
         this.repair = new Repair(state);

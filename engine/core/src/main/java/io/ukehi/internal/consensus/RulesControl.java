@@ -22,18 +22,19 @@ public final class RulesControl
     private final RaftState state;
     private final ConfigurationChange changes;
     private final FencingTokenState tokens;
-    private final Bootstrap bootstrap;
+    /** Makes a new member without peers begin its cluster. */
+    private final Runnable wantEntry;
 
     RulesControl(
         final RaftState state,
         final ConfigurationChange changes,
         final FencingTokenState tokens,
-        final Bootstrap bootstrap)
+        final Runnable wantEntry)
     {
         this.state = state;
         this.changes = changes;
         this.tokens = tokens;
-        this.bootstrap = bootstrap;
+        this.wantEntry = wantEntry;
     }
 
     /** The version at this node's commit index; -1 while it knows of no committed entry. */
@@ -106,7 +107,7 @@ public final class RulesControl
         {
             return Refusal.NOT_LEADER.code;
         }
-        bootstrap.want();
+        wantEntry.run();
         return 0 == tokens.remaining() || !changes.isReady() ?
             Refusal.CHANGE_IN_PROGRESS.code : changes.append(change.apply(state.membership.current()));
     }
