@@ -70,6 +70,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a damaged entry that the others have not repaired"
           runbook: monitoring.md#alerts
+      - alert: UkehiStatesDiffer
+        expr: ukehi_different_index > 0 or increase(ukehi_state_differences_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found that the members' states differ"
+          runbook: monitoring.md#alerts
+      - alert: UkehiCommandFailed
+        expr: ukehi_undecided_index > 0 or increase(ukehi_entries_failed_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A command or an event has failed in the state machine of {{ $labels.instance }}"
+          runbook: monitoring.md#alerts
       - alert: UkehiErrors
         # A kind of error has no series before it happens, and increase() does not count the first value of a series.
         expr: increase(ukehi_errors_total[5m]) > 0 or (ukehi_errors_total unless ukehi_errors_total offset 5m) > 0

@@ -129,3 +129,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="UkehiCertificateEndsSoon", instance="b"}', value: 1}
           - {labels: '{alertname="UkehiCertificateExpired", instance="c"}', value: 1}
+  - name: states are disputed or have differed, a command has failed or waits, and replies differ
+    interval: 15s
+    input_series:
+      - {series: 'ukehi_different_index{job="pods", instance="a"}', values: 47x40}
+      - {series: 'ukehi_state_differences_total{job="pods", instance="b"}', values: 0x10 1x30}
+      - {series: 'ukehi_entries_failed_total{job="pods", instance="c"}', values: 0x10 1x30}
+      - {series: 'ukehi_undecided_index{job="pods", instance="d"}', values: 47x40}
+      - {series: 'ukehi_state_differences_total{job="pods", instance="e"}', values: 1x40}
+      - {series: 'ukehi_reply_differences_total{job="pods", instance="e"}', values: 0+1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiStatesDiffer", instance="a"}', value: 1}
+          - {labels: '{alertname="UkehiStatesDiffer", instance="b"}', value: 1}
+          - {labels: '{alertname="UkehiCommandFailed", instance="c"}', value: 1}
+          - {labels: '{alertname="UkehiCommandFailed", instance="d"}', value: 1}

@@ -344,6 +344,10 @@
         <field name="lowestRulesVersion" id="30" type="RulesVersion" sinceVersion="7" description="Lowest version that the node's program runs"/>
         <field name="highestRulesVersion" id="31" type="RulesVersion" sinceVersion="7" description="Highest version that the node's program runs"/>
         <field name="rulesVersionHeld" id="32" type="uint8" sinceVersion="7" description="1 if an operator holds the version in force, otherwise 0"/>
+        <field name="checkedIndex" id="33" type="int64" sinceVersion="7" description="Last check at which the node had the state of a majority; 0 if none"/>
+        <field name="differentIndex" id="34" type="int64" sinceVersion="7" description="An index at which its state differs from another voter's, while no majority is known to have its state; otherwise 0"/>
+        <field name="undecidedIndex" id="35" type="int64" sinceVersion="7" description="The failed entry at which it has waited for a majority for seconds; otherwise 0"/>
+        <field name="differenceCount" id="36" type="int64" sinceVersion="7" description="How often it has found different states since its start"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">

@@ -238,7 +238,7 @@ class ArchitectureTest
         final List<List<String>> parts = Stream.of(
             "Election VoteTally",
             "Leadership Appender Replicators Replicator SnapshotSender Handover Preference Demotion " +
-            "ConfigurationChange Reconfiguration ReadRounds",
+            "ConfigurationChange Reconfiguration ReadRounds RulesControl",
             "Follower SnapshotReceiver",
             "Doubt OldCopyCheck Bootstrap",
             "Introductions RunIds",

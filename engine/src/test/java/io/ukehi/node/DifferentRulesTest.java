@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.Await;
+import io.ukehi.internal.cli.Tool;
 import io.ukehi.raft.MemberState;
 import io.ukehi.raft.QueryOutcome;
 import io.ukehi.raft.ReadConsistency;
@@ -16,6 +17,7 @@ import io.ukehi.statemachine.SnapshotTask;
 import io.ukehi.statemachine.StateMachine;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,7 @@ class DifferentRulesTest
 
     /** The state machine version that a member is started with next. */
     private final int[] versions = {0, 1, 1, 1};
+    private long checkIntervalNs = new NodeContext().checkIntervalNs();
 
     /** Counts by as much as its version says. */
     private static class Machine implements StateMachine
@@ -147,6 +150,7 @@ class DifferentRulesTest
             .stateMachine(UPGRADED == versions[context.memberId()] ?
                 new UpgradedMachine() : new Machine(versions[context.memberId()]))
             .snapshotEntries(SNAPSHOT_ENTRIES)
+            .checkIntervalNs(checkIntervalNs)
             .snapshotMinEntries(1)
             .snapshotLogPercent(0));
     }
@@ -203,6 +207,8 @@ class DifferentRulesTest
         try (TestCluster cluster = cluster().start())
         {
             awaitCode(QueryOutcome.ANSWERED, cluster);
+            Await.await(() -> cluster.allHave(NodeCounters.Kind.CHECKED_INDEX, 1));
+            assertTrue(status(0, cluster).contains("last passed check: member 1 at "));
             count(cluster);
             for (int id = 1; id <= 3; id++)
             {
@@ -210,6 +216,10 @@ class DifferentRulesTest
                 assertEquals(QueryOutcome.ANSWERED, ask(cluster.node(id), Level.STALE).outcome());
             }
             awaitCode(QueryOutcome.STATES_DIFFER, cluster);
+            assertTrue(cluster.node(2).health().reason().contains("states differ at index"));
+            assertTrue(cluster.node(2).counter(NodeCounters.Kind.STATE_DIFFERENCE_COUNT) > 0);
+            assertTrue(status(1, cluster).contains("has a state that differs"));
+
             // What is known of the others is told again to a member that is started again.
             cluster.stop(1);
             awaitCode(QueryOutcome.STATES_DIFFER, cluster.start(1), Level.FOLLOWER);
@@ -217,9 +227,10 @@ class DifferentRulesTest
     }
 
     @Test
-    void shouldEndTheMemberWithAnotherVersionAndAgainWhenItIsStartedWithThatState() throws Exception
+    void shouldEndTheMemberWithAnotherVersionAndAgainWhenItIsStartedWithThatStateAndHasNoChecks() throws Exception
     {
         versions[3] = 2;
+        checkIntervalNs = 0;
         try (TestCluster cluster = cluster().start())
         {
             count(cluster);
@@ -229,6 +240,30 @@ class DifferentRulesTest
             versions[3] = 1;
             assertEndsByItself(cluster.start(3));
         }
+    }
+
+    @Test
+    void shouldCheckTheLastCommandBeforeACleanStop() throws Exception
+    {
+        checkIntervalNs = TimeUnit.HOURS.toNanos(1);
+        try (TestCluster cluster = cluster().start())
+        {
+            commit(cluster, new UnsafeBuffer(new byte[8]));
+            awaitCode(QueryOutcome.ANSWERED, cluster.node(3), Level.FOLLOWER);
+            cluster.stop(3);
+            versions[3] = 2;
+            assertEndsByItself(cluster.start(3));
+
+            cluster.stop(3);
+            versions[3] = 1;
+            awaitCode(QueryOutcome.ANSWERED, cluster.start(3), Level.FOLLOWER);
+        }
+    }
+
+    private static String status(final int exitCode, final TestCluster cluster)
+    {
+        final String endpoints = cluster.node(1).context().members().replaceAll(":\\d+(:\\d+)", "$1");
+        return Tool.run(exitCode, "status", "-e", endpoints, "--timeout", "20");
     }
 
     private static void assertEndsByItself(final UkehiNode node)

@@ -364,7 +364,7 @@ class NodeContextTest
             case "idleStrategy" -> "idleStrategyName";
             case "electionTimeoutMin", "electionTimeoutMax", "heartbeatInterval", "sessionTimeout", "readLeaseMargin",
                 "bootstrapTimeout", "demotionTimeout", "repairTimeout", "slowDiskThreshold", "slowDiskTimeout",
-                "snapshotInterval", "forcePause", "witnessTimeout", "keysRetention" ->
+                "snapshotInterval", "forcePause", "witnessTimeout", "keysRetention", "checkInterval" ->
                 name + "Ns";
             default -> name.toString();
         };

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = "Measures whole clusters on this machine: latency and rate of Ukehi and of others, side by side.",
-    subcommands = {HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class},
+    subcommands = {HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>

@@ -1,6 +1,7 @@
 package io.ukehi.benchmarks.cluster;
 
 import io.ukehi.benchmarks.LedgerKind;
+import io.ukehi.client.UkehiClient;
 import io.ukehi.node.UkehiNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,8 +61,14 @@ final class LedgerRates implements Callable<Integer>
     private ClosedLoop launch(final LocalClusters clusters, final LedgerKind kind) throws IOException
     {
         final List<UkehiNode> cluster = clusters.launch(MEMBERS, context -> context.stateMachine(kind.create()));
+        return transfers(clusters.connect(cluster, null), kind, accounts);
+    }
+
+    /** Opens the accounts, and returns the load of transfers between them. */
+    static ClosedLoop transfers(final UkehiClient client, final LedgerKind kind, final int accounts)
+    {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[LedgerKind.MAX_COMMAND_LENGTH]);
-        final ClosedLoop load = new ClosedLoop(clusters.connect(cluster, null))
+        final ClosedLoop load = new ClosedLoop(client)
         {
             @Override
             long offer()

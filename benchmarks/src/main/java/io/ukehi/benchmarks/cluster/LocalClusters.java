@@ -56,6 +56,20 @@ final class LocalClusters implements AutoCloseable
         return client;
     }
 
+    /** Prints what a feature costs in rate and in latency. The duration is that of the comparison of rates. */
+    static void compare(
+        final String what, final ClosedLoop without, final ClosedLoop with, final long durationMs, final long turnMs)
+    {
+        final int pairs = (int)Math.max(1, durationMs / (2 * turnMs));
+        takeTurns(without, with, Math.max(1, pairs / 2), load -> load.rate(turnMs));
+        final double[] rate = takeTurns(without, with, pairs, load -> load.rate(turnMs));
+        final double[] p50 = takeTurns(without, with, Math.max(1, pairs / 2), load -> load.p50Us(turnMs));
+        System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %.3f%n",
+            what, rate[0], rate[1], pairs, rate[2]);
+        System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %.3f%n",
+            what, p50[0], p50[1], Math.max(1, pairs / 2), p50[2]);
+    }
+
     /** Returns the medians of the first load, of the second, and of their ratio. Each goes first in half the pairs. */
     static double[] takeTurns(
         final ClosedLoop first, final ClosedLoop second, final int pairs, final ToDoubleFunction<ClosedLoop> measure)

@@ -102,15 +102,7 @@ final class OnceCosts implements Callable<Integer>
 
     private void compare(final String what, final Load without, final Load with, final long turnMs)
     {
-        final int pairs = (int)Math.max(1, TimeUnit.SECONDS.toMillis(seconds) / (2 * turnMs));
-        LocalClusters.takeTurns(without, with, Math.max(1, pairs / 2), load -> load.rate(turnMs));
-        final double[] rate = LocalClusters.takeTurns(without, with, pairs, load -> load.rate(turnMs));
-        final double[] p50 =
-            LocalClusters.takeTurns(without, with, Math.max(1, pairs / 2), load -> load.p50Us(turnMs));
-        System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %.3f%n",
-            what, rate[0], rate[1], pairs, rate[2]);
-        System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %.3f%n",
-            what, p50[0], p50[1], Math.max(1, pairs / 2), p50[2]);
+        LocalClusters.compare(what, without, with, TimeUnit.SECONDS.toMillis(seconds), turnMs);
     }
 
     private void measureMemory() throws IOException

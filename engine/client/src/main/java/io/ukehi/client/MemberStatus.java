@@ -30,6 +30,7 @@ import io.ukehi.raft.MemberState;
  * @param stateLimit    the agreed limit of those bytes; -1 if there is none, or it does not say.
  * @param clusterTimeNs present cluster time in nanoseconds since the epoch if it leads; 0 if it does not say.
  * @param versions      the state machine version in force, and the versions that its program runs.
+ * @param checks        what it has found by comparing its state with the others.
  */
 public record MemberStatus(
     int nodeId,
@@ -51,7 +52,8 @@ public record MemberStatus(
     long stateSize,
     long stateLimit,
     long clusterTimeNs,
-    MemberVersions versions)
+    MemberVersions versions,
+    MemberChecks checks)
 {
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
@@ -101,7 +103,7 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, -1, -1, 0);
     }
 
-    /** The status of a member that sends no {@link #versions()}. */
+    /** The status of a member that sends neither {@link #versions()} nor {@link #checks()}. */
     public MemberStatus(
         final int nodeId,
         final int leaderId,
@@ -125,7 +127,7 @@ public record MemberStatus(
     {
         this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, stateSize, stateLimit,
-            clusterTimeNs, MemberVersions.UNKNOWN);
+            clusterTimeNs, MemberVersions.UNKNOWN, MemberChecks.NONE);
     }
 
     static MemberStatus of(final StatusReplyDecoder reply)
@@ -136,11 +138,13 @@ public record MemberStatus(
             reply.snapshotReceivedPercent(), reply.snapshotLoadedPercent());
         final MemberVersions versions = new MemberVersions(reply.rulesVersion(), 1 == reply.rulesVersionHeld(),
             reply.lowestRulesVersion(), reply.highestRulesVersion());
+        final MemberChecks checks = reply.checkedIndex() < 0 ? MemberChecks.NONE : new MemberChecks(
+            reply.checkedIndex(), reply.differentIndex(), reply.undecidedIndex(), reply.differenceCount());
         return new MemberStatus(
             reply.nodeId(), reply.leaderId(), role, reply.term(), reply.firstIndex(), reply.lastIndex(),
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
             reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
-            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions);
+            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions, checks);
     }
 
     /** What the member is doing now: leading, following, recovering, and so on. */

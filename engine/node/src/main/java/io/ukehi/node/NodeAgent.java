@@ -3,6 +3,7 @@ package io.ukehi.node;
 import io.ukehi.codecs.client.NodeRole;
 import io.ukehi.internal.aeron.NetworkException;
 import io.ukehi.internal.aeron.NodeDriver;
+import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.events.ErrorLog;
 import io.ukehi.internal.raft.RaftListener;
@@ -373,9 +374,19 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
         counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
-        counters.stage(NodeCounters.Kind.CHECKED_INDEX, replica.checks().verifiedIndex());
+        stage(replica.checks());
         events.showVersions();
         counters.showStaged();
+    }
+
+    private void stage(final Checks checks)
+    {
+        counters.stage(NodeCounters.Kind.CHECKED_INDEX, checks.verifiedIndex());
+        counters.stage(NodeCounters.Kind.DIFFERENT_INDEX, checks.differentIndex());
+        counters.stage(NodeCounters.Kind.UNDECIDED_INDEX, checks.undecidedIndex());
+        counters.stage(NodeCounters.Kind.STATE_DIFFERENCE_COUNT, checks.stateDifferenceCount());
+        counters.stage(NodeCounters.Kind.REPLY_DIFFERENCE_COUNT, checks.replyDifferenceCount());
+        counters.stage(NodeCounters.Kind.FAILED_COUNT, checks.failureCount());
     }
 
     /** Any thread: the duty cycle soon runs something short. It may never run if the node stops. */

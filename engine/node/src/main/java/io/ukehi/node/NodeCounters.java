@@ -161,7 +161,17 @@ public final class NodeCounters implements AutoCloseable
         /** Highest state machine version that this member's program runs. */
         HIGHEST_RULES_VERSION,
         /** Index of the last check at which this member had the state of a majority; 0 if none since the start. */
-        CHECKED_INDEX;
+        CHECKED_INDEX,
+        /** An index at which states differ, while no majority is known to have this member's state; otherwise 0. */
+        DIFFERENT_INDEX,
+        /** The failed entry at which this member has waited for a majority for seconds; otherwise 0. */
+        UNDECIDED_INDEX,
+        /** How often this member has found different states, also if the other member was wrong. */
+        STATE_DIFFERENCE_COUNT,
+        /** Number of checks at which only the replies differed. */
+        REPLY_DIFFERENCE_COUNT,
+        /** Number of entries whose command or event has failed alone or was passed over, since the replay. */
+        FAILED_COUNT;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -320,7 +330,8 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
-            case CHECKED_INDEX -> to.gauge("ukehi_checked_index", "Last check that this member has passed", value);
+            case CHECKED_INDEX, DIFFERENT_INDEX, UNDECIDED_INDEX, STATE_DIFFERENCE_COUNT, REPLY_DIFFERENCE_COUNT,
+                FAILED_COUNT -> addOfChecks(kind, value, to);
             case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->
                 addOfKeysAndSenders(kind, value, to);
             case RULES_VERSION, RULES_VERSION_HELD, LOWEST_RULES_VERSION, HIGHEST_RULES_VERSION ->
@@ -345,6 +356,24 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_rules_version_lowest", "Lowest state machine version that the program runs", value);
             default -> to.gauge(
                 "ukehi_rules_version_highest", "Highest state machine version that the program runs", value);
+        }
+    }
+
+    private static void addOfChecks(final Kind kind, final long value, final Metrics to)
+    {
+        switch (kind)
+        {
+            case CHECKED_INDEX -> to.gauge("ukehi_checked_index", "Last check that this member has passed", value);
+            case DIFFERENT_INDEX -> to.gauge(
+                "ukehi_different_index", "States differ here, and no majority has this member's; 0 if none", value);
+            case UNDECIDED_INDEX -> to.gauge(
+                "ukehi_undecided_index", "Failed entry at which this member waits for a majority; 0 if none", value);
+            case STATE_DIFFERENCE_COUNT -> to.counter(
+                "ukehi_state_differences", "Differences found between this member's state and another", value);
+            case REPLY_DIFFERENCE_COUNT -> to.counter(
+                "ukehi_reply_differences", "Checks at which only the replies differed", value);
+            default -> to.counter(
+                "ukehi_entries_failed", "Entries whose command or event has failed or was passed over", value);
         }
     }
 

@@ -221,8 +221,23 @@ final class ServedNode implements ServedMember
         {
             return "the member knows no leader";
         }
-        return hasCaughtUp(report.get(NodeCounters.Kind.LEADER_COMMIT_INDEX)) ?
-            null : "the member has not caught up with the leader";
+        // A follower that has not heard the leader's commit index may still have to pass the checks before it.
+        final long leaderIndex = report.get(NodeCounters.Kind.LEADER_COMMIT_INDEX);
+        final boolean hasCaughtUp = (leaderIndex > 0 || NodeRole.LEADER == role) && hasCaughtUp(leaderIndex);
+        final String ofChecks = problemOfChecks();
+        return null != ofChecks || hasCaughtUp ? ofChecks : "the member has not caught up with the leader";
+    }
+
+    private String problemOfChecks()
+    {
+        final long differentIndex = counters.get(NodeCounters.Kind.DIFFERENT_INDEX);
+        if (0 != differentIndex)
+        {
+            return "the members' states differ at index " + differentIndex + ", and no majority has this member's";
+        }
+        final long undecidedIndex = counters.get(NodeCounters.Kind.UNDECIDED_INDEX);
+        return 0 == undecidedIndex ?
+            null : "the member waits until a majority has decided about the failed entry " + undecidedIndex;
     }
 
     /** A member is always some entries behind under load. What is committed now must soon be applied here. */

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -180,11 +180,12 @@ class EmbeddedCommandsTest
         {
             offered.add(commands.offer(command, 0, 10));
         }
+        final Random random = new Random(1);
         while (seen.size() < 10)
         {
             commands.poll((correlationId, payload, offset, length) ->
             {
-                final boolean isTaken = ThreadLocalRandom.current().nextBoolean();
+                final boolean isTaken = random.nextBoolean();
                 if (isTaken)
                 {
                     seen.add(correlationId);
@@ -311,9 +312,10 @@ class EmbeddedCommandsTest
         final List<CompletableFuture<CommandResult>> futures)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MAX_LENGTH]);
+        final Random random = new Random(1);
         while (true)
         {
-            final int length = ThreadLocalRandom.current().nextInt(MAX_LENGTH + 1);
+            final int length = random.nextInt(MAX_LENGTH + 1);
             Thread.yield();
             if (null != futures)
             {

@@ -6,30 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.aeron.ExclusivePublication;
 import io.aeron.Image;
-import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
-import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.ukehi.Await;
 import io.ukehi.bridge.ServiceBridge;
-import io.ukehi.client.ClientContext;
 import io.ukehi.client.UkehiClient;
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
 import io.ukehi.fencing.FencingToken;
 import io.ukehi.fencing.FileFencingGuard;
-import io.ukehi.internal.cli.offline.ReaddressCommand;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
-import io.ukehi.internal.os.FreePorts;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.RecordingSender;
 import io.ukehi.internal.security.Pki;
@@ -56,7 +49,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,29 +57,23 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /**
  * Directories that the released versions have written open whole. The data lies beside the checkout, where it is
  * described; if it is not there, the test is skipped.
  */
 @Timeout(60)
-class ReleasedDataTest
+class ReleasedDataTest extends ReleasedData
 {
-    private static final Path DATA = Path.of("..", "..", "shared", "fixtures", "released");
     private static final int KEYS = 3_600;
     private static final long SUM = 42;
-    private static final int SEGMENT_LENGTH = 1024 * 1024;
     private static final int MAX_PAYLOAD_LENGTH = 128 * 1024;
     private static final long MS = 1_000_000;
     private static final long ELEVEN_YEARS_NS = TimeUnit.DAYS.toNanos(11 * 365);
@@ -96,8 +82,6 @@ class ReleasedDataTest
     private static final int COUNTED = 250;
     private static final int TILL_TOPIC = 9;
 
-    @TempDir
-    private Path directory;
     private long nowNs;
     private byte[] answer;
     private final IgnoringListener listener = new IgnoringListener()
@@ -117,25 +101,6 @@ class ReleasedDataTest
             reply.getBytes(offset, answer);
         }
     };
-
-    /** Unpacks a folder of a release. The first release has only the content of {@code released}, without a folder. */
-    private void copy(final String release, final String folder) throws IOException
-    {
-        assumeTrue(Files.exists(DATA), "no data of released versions at " + DATA.toAbsolutePath().normalize());
-        final String prefix = "6b53c6c".equals(release) ? "" : folder + "/";
-        try (ZipFile zip = new ZipFile(DATA.resolve(release + ".zip").toFile()))
-        {
-            for (final ZipEntry entry : Collections.list(zip.entries()))
-            {
-                if (entry.getName().startsWith(prefix) && !entry.isDirectory())
-                {
-                    final Path path = directory.resolve(entry.getName().substring(prefix.length()));
-                    Files.createDirectories(path.getParent());
-                    Files.copy(zip.getInputStream(entry), path);
-                }
-            }
-        }
-    }
 
     /** What a member does at a start, and then with it; at last it is closed cleanly. */
     private void start(final String name, final StateMachine machine, final Run run)
@@ -230,22 +195,6 @@ class ReleasedDataTest
         {
             cycle(replica, log, snapshots);
         }
-    }
-
-    /** Gives a cluster of one free ports, as an operator does whose machine has moved. */
-    private NodeContext moved(final String name, final StateMachine machine)
-    {
-        final int[] ports = FreePorts.pick(2);
-        final String members = "1=localhost:" + ports[0] + ":" + ports[1];
-        final String data = directory.resolve(name).toString();
-        assertEquals(0, new CommandLine(new ReaddressCommand()).execute("--yes", data, members));
-        return new NodeContext().memberId(1).members(members).dataDirectoryName(data).segmentLength(SEGMENT_LENGTH)
-            .maxCommandLength(64 * 1024).stateMachine(machine);
-    }
-
-    private static ClientContext clientOf(final UkehiNode node)
-    {
-        return new ClientContext().embeddedDriver(true).endpoints("1=" + node.context().ownAddress().clientEndpoint());
     }
 
     /** The next messages of a topic, each a number. */
@@ -552,7 +501,7 @@ class ReleasedDataTest
     }
 
     /** Counts messages, and sets a timer in ten years for each. */
-    private static final class CountingService implements ClusteredService
+    private static final class CountingService extends QuietService
     {
         private final List<Long> fired = new ArrayList<>();
         private Cluster cluster;
@@ -585,31 +534,6 @@ class ReleasedDataTest
         public void onTimerEvent(final long correlationId, final long timestamp)
         {
             fired.add(correlationId);
-        }
-
-        @Override
-        public void onSessionOpen(final ClientSession session, final long timestamp)
-        {
-        }
-
-        @Override
-        public void onSessionClose(final ClientSession session, final long timestamp, final CloseReason reason)
-        {
-        }
-
-        @Override
-        public void onTakeSnapshot(final ExclusivePublication publication)
-        {
-        }
-
-        @Override
-        public void onRoleChange(final Cluster.Role role)
-        {
-        }
-
-        @Override
-        public void onTerminate(final Cluster ending)
-        {
         }
     }
 }

@@ -300,6 +300,22 @@ public final class Checks implements EntryWatcher
         return comparison.isDisputed(nowNs) || raft.digests().isDisputed();
     }
 
+    /** An index at which this member's state is {@linkplain #isWrong wrong} or disputed; otherwise 0. */
+    public long differentIndex()
+    {
+        if (isWrong())
+        {
+            return applier.appliedIndex();
+        }
+        return comparison.isDisputed(nowNs) ? comparison.disputedIndex : raft.digests().disputedIndex();
+    }
+
+    /** The failed entry at which this member has waited for a majority for seconds; otherwise 0. */
+    public long undecidedIndex()
+    {
+        return failures.overdueIndex(nowNs);
+    }
+
     /** Whether the operator has accepted a difference since the last call. A snapshot makes the setting needless. */
     public boolean pollAccepted()
     {

@@ -38,6 +38,8 @@ final class Comparison
     long verifiedIndex;
     /** The last entry that this member had applied while it led. */
     long ledToIndex;
+    /** The first check at which a voter had another state. It is a dispute while it is above the verified one. */
+    long disputedIndex;
     long stateDifferences;
     long replyDifferences;
     /** Whether the operator has accepted a difference that no snapshot contains yet. */
@@ -51,7 +53,6 @@ final class Comparison
     private long statesFrom;
     private long repliesFrom;
     private long toldRepliesIndex;
-    private long disputedIndex;
     private long disputedSinceNs;
     private Difference difference;
 

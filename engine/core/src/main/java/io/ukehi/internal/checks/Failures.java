@@ -134,9 +134,15 @@ final class Failures
         return 0;
     }
 
+    long overdueIndex(final long nowNs)
+    {
+        final Failure own = reports.own.failure;
+        return null != own && nowNs - waitingSinceNs >= LONG_WAIT_NS ? own.index() : 0;
+    }
+
     private void tellOfLongWait(final long index, final long nowNs)
     {
-        if (toldIndex != index && nowNs - waitingSinceNs >= LONG_WAIT_NS)
+        if (toldIndex != index && overdueIndex(nowNs) == index)
         {
             toldIndex = index;
             final int awaitedId = ClusterVersion.hasChecks(raft.configuration()) ?

@@ -87,6 +87,12 @@ public final class SnapshotDigests
         return disputedIndex > agreedIndex;
     }
 
+    /** The index of that snapshot; 0 if there is no dispute. */
+    public long disputedIndex()
+    {
+        return isDisputed() ? disputedIndex : 0;
+    }
+
     /** Another member has sent the digest of one of its snapshots. */
     void onTold(final int memberId, final long index, final long digest)
     {

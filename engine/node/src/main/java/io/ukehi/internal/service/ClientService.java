@@ -325,6 +325,10 @@ public final class ClientService implements ClientHandler
             .lowestRulesVersion(raft.rules().lowest())
             .highestRulesVersion(raft.rules().highest())
             .rulesVersionHeld((short)(raft.rules().isHeld() ? 1 : 0))
+            .checkedIndex(replica.checks().verifiedIndex())
+            .differentIndex(replica.checks().differentIndex())
+            .undecidedIndex(replica.checks().undecidedIndex())
+            .differenceCount(replica.checks().stateDifferenceCount())
             .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

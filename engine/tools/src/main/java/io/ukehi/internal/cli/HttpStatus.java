@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import io.ukehi.client.ClientContext;
+import io.ukehi.client.MemberChecks;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
@@ -139,6 +140,7 @@ final class HttpStatus
     {
         final MemberSnapshots snapshots = member.snapshots();
         final MemberVersions versions = member.versions();
+        final MemberChecks checks = member.checks();
         return Output.object(
             "memberId", member.nodeId(), "clusterIdentity", Output.hex(member.identity()),
             "role", roleOf(member), "term", member.term(),
@@ -152,7 +154,9 @@ final class HttpStatus
             "stateDigest", Output.hex(member.stateDigest()), "stateSize", member.stateSize(),
             "stateLimit", member.stateLimit(), "rulesVersion", versions.inForce(),
             "rulesVersionHeld", versions.isHeld() ? 1 : 0, "lowestRulesVersion", versions.lowest(),
-            "highestRulesVersion", versions.highest());
+            "highestRulesVersion", versions.highest(), "checkedIndex", checks.checkedIndex(),
+            "differentIndex", checks.differentIndex(), "undecidedIndex", checks.undecidedIndex(),
+            "stateDifferenceCount", checks.differenceCount());
     }
 
     /** The member's state as it is printed: the word of the protocol, also for a state of a later version. */
@@ -197,7 +201,10 @@ final class HttpStatus
                 values.optLong("stateLimit", -1), 0,
                 new MemberVersions(
                     values.optInt("rulesVersion", -1), 1 == values.optInt("rulesVersionHeld"),
-                    values.optInt("lowestRulesVersion", -1), values.optInt("highestRulesVersion", -1)));
+                    values.optInt("lowestRulesVersion", -1), values.optInt("highestRulesVersion", -1)),
+                new MemberChecks(
+                    values.optLong("checkedIndex"), values.optLong("differentIndex"), values.optLong("undecidedIndex"),
+                    values.optLong("stateDifferenceCount")));
         }
     }
 }

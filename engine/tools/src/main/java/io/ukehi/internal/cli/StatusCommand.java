@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
+import io.ukehi.client.MemberChecks;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = "Prints the status of each member, in each group if there are several. Exit code 1 if there is no " +
-        "leader, a member does not answer or its certificate has expired, or members belong to different clusters, " +
+        "leader, a member does not answer or its certificate has expired, the members' states differ, a member " +
+        "waits at a failed entry, or members belong to different clusters, " +
         "or to another one than ukehi.client.cluster.identity names.")
 final class StatusCommand extends ClusterCommand
 {
@@ -39,9 +41,15 @@ final class StatusCommand extends ClusterCommand
             final List<StatusSource.Group> groups = source.read();
             groups.forEach(group -> print(group, groups.size() > 1, output));
             return groups.stream().noneMatch(group -> group.isForeign() || group.isAnyLockedOut()) &&
-                groups.stream().map(StatusSource.Group::status).allMatch(
-                status -> status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2) ? 0 : 1;
+                groups.stream().map(StatusSource.Group::status).allMatch(StatusCommand::isHealthy) ? 0 : 1;
         }
+    }
+
+    private static boolean isHealthy(final ClusterStatus status)
+    {
+        return status.leaderId() > 0 && status.silent().isEmpty() && status.clusters().size() < 2 &&
+            status.members().stream().map(MemberStatus::checks)
+            .allMatch(checks -> 0 == checks.differentIndex() && 0 == checks.undecidedIndex());
     }
 
     static void print(final StatusSource.Group group, final boolean isOneOfSeveral, final Output output)
@@ -101,6 +109,7 @@ final class StatusCommand extends ClusterCommand
         status.members().stream().filter(member -> member.stateSize() >= 0)
             .max(Comparator.comparingLong(MemberStatus::appliedIndex)).ifPresent(StatusCommand::printStore);
         printVersions(status.members());
+        printChecks(status.members());
         for (final MemberStatus member : status.members())
         {
             if (0 != member.doubtfulTo())
@@ -161,6 +170,39 @@ final class StatusCommand extends ClusterCommand
         }
         System.out.println(inForce);
         members.forEach(member -> System.out.printf("%6d  %s%n", member.nodeId(), programOf(member.versions())));
+    }
+
+    private static void printChecks(final List<MemberStatus> members)
+    {
+        if (members.stream().anyMatch(member -> member.checks().checkedIndex() > 0))
+        {
+            System.out.println("last passed check: " + members.stream().map(member -> "member " + member.nodeId() +
+                (member.checks().checkedIndex() > 0 ? " at " + member.checks().checkedIndex() : " none"))
+                .collect(Collectors.joining(", ")));
+        }
+        else if (!members.isEmpty())
+        {
+            System.out.println("no passed check: checks need a state machine with a digest, and begin when all " +
+                "members have run 0.5.0 or later together");
+        }
+        for (final MemberStatus member : members)
+        {
+            final MemberChecks checks = member.checks();
+            if (0 != checks.differentIndex())
+            {
+                System.out.printf("%6d  has a state that differs from another member's at index %d, and no majority " +
+                    "is known to have it: read its log%n", member.nodeId(), checks.differentIndex());
+            }
+            else if (0 != checks.differenceCount())
+            {
+                System.out.printf("%6d  has found different states earlier: its log says where%n", member.nodeId());
+            }
+            if (0 != checks.undecidedIndex())
+            {
+                System.out.printf("%6d  waits until a majority has decided about the failed entry %d: read its log%n",
+                    member.nodeId(), checks.undecidedIndex());
+            }
+        }
     }
 
     private static String programOf(final MemberVersions versions)

@@ -9,7 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /** Runs commands in this process. */
-final class Tool
+public final class Tool
 {
     private Tool()
     {
@@ -31,7 +31,7 @@ final class Tool
     }
 
     /** What a command prints, on both outputs. */
-    static String run(final int expectedCode, final String... args)
+    public static String run(final int expectedCode, final String... args)
     {
         final ByteArrayOutputStream output = new ByteArrayOutputStream();
         final PrintStream out = System.out;

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# A cluster of an earlier release is upgraded member by member. Clients of both releases write under old and new
+# leaders, nothing is lost, and the checks begin with the last member. OLD is the built tree of that release.
+old=$(cd "${OLD:?names the built tree of an earlier release}" && pwd) || exit 2
+. "$(dirname "$0")/common.bash"
+new=$tree
+members=$(members 1 2 3)
+export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2 3)
+# Old and new members compare their snapshots.
+export UKEHI_SNAPSHOT_ENTRIES=5 UKEHI_SEGMENT_LENGTH=2m
+
+count=0
+write()
+{
+    for client in "$old" "$new"; do
+        count=$((count + 1))
+        tree=$client ukehi put "key$count" value -e "$UKEHI_CLIENT_ENDPOINTS" --timeout 20 > /dev/null ||
+            bad "the client of $client cannot write"
+    done
+}
+values() { ukehi status --output json 2> /dev/null | grep -oE "\"$1\": ?\"?[0-9a-f]+"; }
+are_equal() { values stateDigest | uniq -c | grep -q '^ *3 '; }
+checked() { [ "$(values checkedIndex | grep -c '[1-9]')" = "$1" ]; }
+lead() { ukehi transfer "$1" > /dev/null 2>&1; }
+restart() { stop "$1"; start "$1" "$members"; }
+
+for id in 1 2 3; do tree=$old start "$id" "$members"; done
+await_leader "$UKEHI_CLIENT_ENDPOINTS"
+write
+for id in 1 2; do
+    restart "$id"
+    leader=$((id == 1 ? 3 : 1))
+    await 30 lead "$leader" || bad "member $leader does not lead"
+    write
+    if await 20 are_equal && checked 0; then good "$id of 3 are new, and all are equal"; else bad "$(ukehi status)"; fi
+done
+restart 3
+write
+if await 20 checked 3; then good "all members have passed a check"; else bad "$(ukehi status)"; fi
+restart 2
+write
+if await 20 checked 3 && await 20 are_equal; then good "a replay passes"; else bad "$(ukehi status)"; fi
+found=$(ukehi export | grep -c value)
+if [ "$found" = "$count" ]; then good "all $count writes are there"; else bad "$found of $count writes are there"; fi
+if grep -i differ ./*.log; then bad "a member has reported a difference"; fi
