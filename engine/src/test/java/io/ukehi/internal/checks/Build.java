@@ -43,11 +43,11 @@ final class Build extends TableMachine
     }
 
     /** Version 1 copies the orders into table 8. */
-    Build filling()
+    Build filling(final int highestVersion)
     {
         final BufferTable copies = table(8);
-        version = 1;
-        copies.fillFrom(orders, version, (key, value) ->
+        version = highestVersion;
+        copies.fillFrom(orders, 1, (key, value) ->
         {
             copies.put(key, 0, key.capacity(), value, 0, 0);
             store("filled");

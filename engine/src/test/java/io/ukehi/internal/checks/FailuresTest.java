@@ -133,15 +133,17 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
-    void shouldRepeatAStepOfAFillThatHasFailed()
+    void shouldRepeatAFailedStepOfAFillOnlyInTheNextVersion()
     {
         begin(Build::new);
         send("order");
-        restartAll(() -> new Build().filling().bug("pay|filled"));
+        restartAll(() -> new Build().filling(1).bug("pay|filled"));
         send("pay");
         assertAllHave(1);
-        restartAll(() -> new Build().filling());
-        run(10_000);
+        three.start(new Build().filling(2));
+        run(25_000);
+        assertAllHave(1);
+        restartAll(() -> new Build().filling(2));
         assertAllHave(2);
     }
 

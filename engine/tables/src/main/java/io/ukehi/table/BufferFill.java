@@ -22,7 +22,7 @@ public final class BufferFill
 
     final int table;
     final int version;
-    private final BufferTable source;
+    final BufferTable source;
     private final BiConsumer<DirectBuffer, DirectBuffer> visitor;
     private final Rows progress;
     private final UnsafeBuffer progressKey = new UnsafeBuffer(new byte[Long.BYTES]);

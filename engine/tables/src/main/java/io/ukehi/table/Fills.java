@@ -2,11 +2,13 @@ package io.ukehi.table;
 
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.StateMachine;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs the fills of a machine one after the other, by version and then by table. A timer makes each step, so the steps
@@ -20,6 +22,9 @@ final class Fills
     private static final RefusedException TIMER_LIMIT = new RefusedException(
         RefusedException.Reason.TIMER_LIMIT, "a fill needs one timer, so raise ukehi.timer.limit on all members");
 
+    /** The key of the row of progress that has the version at which a step has failed. No table has the number 0. */
+    private final UnsafeBuffer failedKey = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer failedVersion = new UnsafeBuffer(new byte[Integer.BYTES]);
     private final Tables tables;
     private final DeferredServices services;
     private final RefusalReports reports;
@@ -27,6 +32,8 @@ final class Fills
     private final ArrayList<BufferFill> all = new ArrayList<>();
     /** Up to this version, no fill waits for its timer to be set. It only saves looking at the tables. */
     private int begunVersion;
+    /** The version in force at the last step. */
+    private int stepVersion;
 
     Fills(final Tables tables, final DeferredServices services, final RefusalReports reports)
     {
@@ -67,6 +74,15 @@ final class Fills
             throw new IllegalStateException("the fill of table " + all.getLast().table + " would never begin: " +
                 "return at least " + all.getLast().version + " from rulesVersion()");
         }
+        for (int i = 0; i < all.size(); i++)
+        {
+            final BufferFill fill = all.get(i);
+            if (all.subList(i, all.size()).stream().anyMatch(later -> later.table == fill.source.number()))
+            {
+                throw new IllegalStateException("table " + fill.table + " would be filled before its source, table " +
+                    fill.source.number() + ": give it a higher version, or the same version and a higher number");
+            }
+        }
     }
 
     void onLoadSnapshot()
@@ -90,6 +106,7 @@ final class Fills
     void onTimerFired(final CommandHeader header)
     {
         begunVersion = 0;
+        stepVersion = header.rulesVersion();
         plan(header, RETRY_NS);
     }
 
@@ -102,6 +119,21 @@ final class Fills
             fill.step();
             setTimer(header, PAUSE_NS);
         }
+    }
+
+    /**
+     * A step has thrown or was passed over. All fills wait for the next version, because the step would throw again,
+     * and during a rollout a corrected build would pass it before the others.
+     */
+    void onStepFailed()
+    {
+        tables.begin();
+        failedVersion.putInt(0, stepVersion, ByteOrder.LITTLE_ENDIAN);
+        progress.put(failedKey, 0, Long.BYTES, failedVersion, 0, Integer.BYTES);
+        tables.access.changing(false);
+        tables.commit();
+        services.report(new IllegalStateException("a step of a fill has failed, so the fills wait until a state " +
+            "machine version above " + stepVersion + " is in force. Correct the visitor in that version"));
     }
 
     void onStepRefused(final RefusedException refusal, final CommandHeader header)
@@ -143,9 +175,14 @@ final class Fills
         return services.scheduleOwnTimer(header.clusterTimeNs() + delayNs);
     }
 
-    /** Null if all fills whose version is in force are complete. */
+    /** Null if all fills whose version is in force are complete, or wait for the next version. */
     private BufferFill next(final CommandHeader header)
     {
+        if (Rows.NOT_FOUND != progress.get(failedKey, 0, Long.BYTES, failedVersion, 0) &&
+            header.rulesVersion() <= failedVersion.getInt(0, ByteOrder.LITTLE_ENDIAN))
+        {
+            return null;
+        }
         for (int i = 0; i < all.size() && all.get(i).version <= header.rulesVersion(); i++)
         {
             if (!all.get(i).isComplete())

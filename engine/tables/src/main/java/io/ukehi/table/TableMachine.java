@@ -267,6 +267,7 @@ public abstract class TableMachine implements StateMachine
     public final void onCommand(
         final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
     {
+        isFillStep = false;
         fills.beginIfDue(header);
         final long sizeBefore = sizeWithoutSessions();
         RefusedException refusal = null;
@@ -332,6 +333,10 @@ public abstract class TableMachine implements StateMachine
             tables.rollBack();
             services.forget();
         }
+        if (isFillStep)
+        {
+            fills.onStepFailed();
+        }
         return true;
     }
 
@@ -346,6 +351,10 @@ public abstract class TableMachine implements StateMachine
         {
             record(Event.valueOf(callback.name()), id, header);
             tables.access.changing(false);
+            if (isFillStep)
+            {
+                fills.onStepFailed();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ukehi.typed;
 
+import io.ukehi.table.BufferTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -155,5 +156,33 @@ class FillTest
         assertThrows(IllegalArgumentException.class, () -> shop.sums.fillFrom(shop.orders, 2, shop.sums::put));
         shop.orders.fillFrom(shop.sums, 1, shop.orders::put);
         assertTrue(shop.schema().conflictsWith(new Shop().schema().toString()).getFirst().contains("fill table 1"));
+    }
+
+    @Test
+    void shouldRefuseAFillThatWouldRunBeforeThatOfItsSource()
+    {
+        final class Chained extends TypedMachine<Long, Long, Long>
+        {
+            Chained()
+            {
+                final BufferTable third = table(3);
+                third.fillFrom(table(1), 1, (key, value) -> {});
+                table(2).fillFrom(third, 1, (key, value) -> {});
+            }
+
+            @Override
+            protected int logicVersion()
+            {
+                return 1;
+            }
+
+            @Override
+            protected Long apply(final Long command, final Context context)
+            {
+                return command;
+            }
+        }
+        assertTrue(assertThrows(RuntimeException.class, () -> TypedTester.of(Chained::new)).getMessage()
+            .contains("table 2 would be filled before its source"));
     }
 }
