@@ -481,14 +481,13 @@ public final class Configuration
     }
 
     /**
-     * The same members, with the versions, the hold and the limits of timers, replies and keys under which another
-     * cluster has left its state. The new cluster applies commands before its leader has heard all members, and needs
-     * limits meanwhile.
+     * The same members, with the versions, the hold and the limits under which another cluster has left its state. The
+     * new cluster applies commands before its leader has heard all members, and needs limits meanwhile.
      */
     public Configuration succeeding(final Configuration earlier)
     {
         return withVersions(earlier.cluster.versions).withHeapLimits(earlier.timerLimit(), earlier.replyLimit())
-            .withKeys(earlier.keys());
+            .withKeys(earlier.keys()).withStateLimit(earlier.stateLimit());
     }
 
     /** The same members, with the identity, limits and versions of another configuration. */

@@ -8,12 +8,13 @@ import org.junit.jupiter.api.Test;
 class RecoveredLimitsTest
 {
     @Test
-    void shouldKeepTheLimitsOfTimersAndRepliesWhenAQuorumIsRecovered()
+    void shouldKeepTheLimitsWhenAQuorumIsRecovered()
     {
-        final Configuration before = Configuration.ofVoters(1, 2, 3).withIdentity(7).withHeapLimits(20, 3000);
+        final Configuration before =
+            Configuration.ofVoters(1, 2, 3).withIdentity(7).withStateLimit(9).withHeapLimits(20, 3000);
 
         final Configuration after = Configuration.decode(QuorumRecovery.next(before, 1, 1, 2).toBytes());
 
-        assertEquals(Configuration.ofVoters(1, 2).withHeapLimits(20, 3000), after);
+        assertEquals(Configuration.ofVoters(1, 2).withStateLimit(9).withHeapLimits(20, 3000), after);
     }
 }
