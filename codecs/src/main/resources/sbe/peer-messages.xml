@@ -10,7 +10,8 @@
   Release 0.1.0 has version 1. Version 2 (release 0.2.0) appends the identity of the sender's cluster and the sender's run id
   (the field `senderRunId`) to every block. Version 3 (release 0.3.0) appends the sender's term, the state of its log and disk, and its
   monotonic time to Introduction. Version 4 (release 0.4.0) appends the sender's capacities for timers and kept replies to it.
-  Version 5 (release 0.5.0) appends the lowest state machine version that the sender runs.
+  Version 5 (release 0.5.0) appends the lowest state machine version that the sender runs, and adds CheckReport and
+  DigestTrail.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.ukehi.codecs.peer" id="1" version="5" semanticVersion="1.4"

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  * The thread that launches the node asks for the versions, the longest reply and the capacity, and calls
  * {@link #onMemoryPlan}. From {@link #onStart()} on, the node's duty-cycle thread calls the methods, one at a time.
  * None may block, and {@link #onCommand} should allocate nothing: its time delays every later command. An exception
- * stops the node, since a replica must not skip a command. Only {@link #onQuery} may throw without stopping the node.
+ * stops the node, unless it comes from {@link #onQuery} or the state machine can {@linkplain #undoCallback undo} it.
  * <p>
  * To wrap another state machine, extend {@link ForwardingStateMachine}.
  */

@@ -135,7 +135,7 @@ public final class ServiceBridge implements StateMachine
      * Adds the service's messages to clients to the digest. The simulator and the test kit then find a service that is
      * not deterministic, or whose snapshot leaves something out. The service must send the same bytes on all members,
      * also as a follower. Either all members of a cluster use this from their first start on, or none does. Real
-     * members compare their digests when they take snapshots at the same entry, so set {@code ukehi.snapshot.entries}.
+     * members compare their digests at each check, so a build that sends other bytes stops in its replay.
      */
     public ServiceBridge compareMessages()
     {

@@ -90,7 +90,8 @@ final class OtherJvm
         }
         if (Files.exists(directory.resolve(DIFFERENCE)))
         {
-            throw new AssertionError("in another JVM, " + Files.readString(directory.resolve(DIFFERENCE)));
+            throw new AssertionError("in another JVM, " + Files.readString(directory.resolve(DIFFERENCE)) +
+                ". That JVM has used the constructor without parameters, and none of the test's system properties");
         }
         if (0 != process.exitValue())
         {

@@ -23,7 +23,7 @@ record NodeBackup(NodeContext context, NodeParts parts)
     private static final long POLL_MS = 100;
 
     /** What the duty cycle finds. */
-    private record Found(SnapshotHold snapshot, long index, boolean isTaken, boolean isOffered)
+    private record Found(SnapshotHold snapshot, long index, boolean isTaken, boolean isOffered, boolean isDisputed)
     {
     }
 
@@ -44,6 +44,11 @@ record NodeBackup(NodeContext context, NodeParts parts)
         if (0 == found.index)
         {
             return ServedMember.Backup.refused("there is nothing to back up yet");
+        }
+        if (found.isDisputed)
+        {
+            return ServedMember.Backup.refused("the members' states differ, so this one may be wrong: see " +
+                "\"ukehi status\". To keep this state anyway, stop the member and copy its data directory");
         }
         if (!found.isOffered)
         {
@@ -109,11 +114,17 @@ record NodeBackup(NodeContext context, NodeParts parts)
             asked : Math.max(replica.appliedIndex(), replica.raft().leaderCommitIndex());
         if (replica.snapshotIndex() >= index && index > 0)
         {
-            return new Found(replica.holdSnapshot(), index, false, true);
+            return new Found(replica.holdSnapshot(), index, false, true, false);
         }
+        if (replica.checks().isDisputedByCheck())
+        {
+            // The snapshot would also keep the earlier build from correcting this state.
+            return new Found(null, index, false, false, true);
+        }
+        replica.onSnapshotNeeded();
         final boolean isTaken = replica.snapshotTakenBytes() >= 0;
         // A snapshot that was begun earlier may end before the index.
         final boolean isOffered = isTaken || replica.appliedIndex() < index || replica.takeSnapshot();
-        return new Found(null, index, isTaken, isOffered);
+        return new Found(null, index, isTaken, isOffered, false);
     }
 }

@@ -20,6 +20,9 @@ import io.ukehi.raft.MemberState;
 import io.ukehi.raft.Role;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.StateMachineException;
+import io.ukehi.statemachine.VersionNotInForceException;
+import java.util.HashSet;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /**
@@ -42,6 +45,7 @@ final class ReplicaEvents extends ClientReplies
     private final LimitedReports otherStates;
     private final LimitedReports otherReplies;
     private final LimitedReports problems;
+    private final Set<StackTraceElement> reportedPlaces = new HashSet<>();
     final RefusedMessages refusals;
     /** Whether this node has known a leader since its start. */
     boolean hasKnownLeader;
@@ -184,7 +188,16 @@ final class ReplicaEvents extends ClientReplies
     @Override
     public void onReported(final Throwable problem)
     {
-        problems.report(problem.getClass(), () -> problem);
+        // A flood of one problem must not hide another, which a machine may report only once.
+        final StackTraceElement[] frames = problem.getStackTrace();
+        if (problem instanceof VersionNotInForceException || frames.length > 0 && reportedPlaces.add(frames[0]))
+        {
+            errors.onError(problem);
+        }
+        else
+        {
+            problems.report(problem.getClass(), () -> problem);
+        }
     }
 
     @Override

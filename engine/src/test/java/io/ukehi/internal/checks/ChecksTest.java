@@ -148,6 +148,25 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
+    void shouldFinishAWaitingSnapshotForABackupWithoutAMajority()
+    {
+        snapshots = AT_EACH_ENTRY;
+        begin(Build::new);
+        final long index = offer("pay");
+        while (one.replica.appliedIndex() < index)
+        {
+            run(1);
+        }
+        two.stop();
+        three.stop();
+        run(3000);
+        assertTrue(one.store.newest().index() < index);
+        one.replica.onSnapshotNeeded();
+        run(100);
+        assertEquals(index, one.store.newest().index());
+    }
+
+    @Test
     void shouldStopNobodyAndRejectQueriesUntilAMajorityHasOneState()
     {
         snapshots = AT_EACH_ENTRY;

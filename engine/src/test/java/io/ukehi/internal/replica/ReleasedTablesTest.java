@@ -70,7 +70,8 @@ class ReleasedTablesTest extends ReleasedData
         {
             try (UkehiNode node = UkehiNode.launch(moved(name, machine.get())))
             {
-                Await.await(() -> null != node.failure() || node.counter(NodeCounters.Kind.CHECKED_INDEX) > 0);
+                Await.await(() -> null != node.failure() ||
+                    node.health().isReady() && node.counter(NodeCounters.Kind.CHECKED_INDEX) > 0);
                 assertEquals(null, node.failure());
                 check.accept(node);
             }

@@ -52,6 +52,7 @@ final class TestIsolation implements DisposableBean
             MEMBER_ID, id, MEMBERS, NodeContext.membersOnFreePorts(1).replaceFirst("1=", id + "="),
             DATA_DIR, directory.toString(), "ukehi.http.endpoint", "off", "ukehi.joining", "false"));
         settings.remove("ukehi.listen.host");
+        settings.remove("ukehi.http.token");
         if (!"EXTERNAL".equalsIgnoreCase(settings.get("ukehi.driver.mode")))
         {
             settings.remove("ukehi.aeron.dir");

@@ -13,7 +13,7 @@ public final class TimeText
     }
 
     /**
-     * Reads a time. It needs a unit, because a plain number could mean seconds, milliseconds or nanoseconds.
+     * Reads a time. Except for 0 it needs a unit, because a plain number could mean seconds or milliseconds.
      *
      * @param name of what is read, for the message if it is no time.
      * @param text with the unit {@code ns}, {@code us}, {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}; or
@@ -24,6 +24,10 @@ public final class TimeText
     public static long parse(final String name, final String text)
     {
         final String time = text.replaceAll("\\s+", "").toLowerCase(Locale.ROOT);
+        if ("0".equals(time))
+        {
+            return 0;
+        }
         if (time.matches("[+-]?\\d+"))
         {
             throw new IllegalArgumentException(

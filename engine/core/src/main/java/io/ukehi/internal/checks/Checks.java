@@ -297,7 +297,13 @@ public final class Checks implements EntryWatcher
     /** Whether members have different states, by checks or by snapshots, and no majority has one of them. */
     public boolean isDisputed()
     {
-        return comparison.isDisputed(nowNs) || raft.digests().isDisputed();
+        return isDisputedByCheck() || raft.digests().isDisputed();
+    }
+
+    /** Whether a check has found the dispute, so that no snapshot may have the disputed state yet. */
+    public boolean isDisputedByCheck()
+    {
+        return comparison.isDisputed(nowNs);
     }
 
     /** An index at which this member's state is {@linkplain #isWrong wrong} or disputed; otherwise 0. */

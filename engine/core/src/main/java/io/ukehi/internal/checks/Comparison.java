@@ -242,7 +242,8 @@ final class Comparison
         final EntryRange accepted = policy.accepted();
         final long acceptFrom = otherStates.contains(RECORD) ? Math.min(fromIndex, accepted.from()) : fromIndex;
         return new DifferentStateException(departure + ". The member stops. If its build is new, start the earlier " +
-            "one, and let the change depend on a new state machine version. If the build is the same, the state " +
+            "one, and let the change depend on a new state machine version. If the others' build is new, their " +
+            "results now count: stop the rollout, and look at these entries. If the builds are the same, the state " +
             "machine is not deterministic, or memory is faulty. Replace the member if it stops with every build. " +
             "To change the past on purpose, stop all members and start them with ukehi.check.accept=" +
             acceptFrom + "-" + Math.max(fromIndex, raft.findings().result().index()) +

@@ -414,6 +414,12 @@ public final class Replica
         return null != snapshots && snapshots.request();
     }
 
+    /** Somebody waits for the snapshot that is being taken, if any. So it does not wait long for a check. */
+    public void onSnapshotNeeded()
+    {
+        snapshots.isNeeded = true;
+    }
+
     /** Keeps the newest snapshot until the caller closes it; null if there is none. */
     public SnapshotHold holdSnapshot()
     {

@@ -75,7 +75,7 @@ final class ReplicaSnapshots
     /** The check that it waits for, since when it is written, and whether somebody has asked for it. */
     private long checkIndex;
     private long writtenNs;
-    private boolean isNeeded;
+    boolean isNeeded;
     private long begunBytes;
     /** Whether commands had to wait for it, so that it is written without regard to turn and rate. */
     private boolean isUrgent;

@@ -90,7 +90,8 @@ public final class FailedCalls
             "earlier build, or correct the state machine" :
             "Correct the state machine, then start the member again. If the call throws on all members, you can pass " +
             "over it instead: start each member that stops here with ukehi.skip.entry=" +
-            new SkippedCall(index, number, entry.frameCrc()) + " (see the manual's page on troubleshooting)";
+            new SkippedCall(index, number, entry.frameCrc()) +
+            " (see the manual's page \"Changing your state machine\")";
     }
 
     /** The failure has been decided, or a snapshot replaces the state. */

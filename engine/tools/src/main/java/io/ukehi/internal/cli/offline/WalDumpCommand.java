@@ -3,6 +3,7 @@ package io.ukehi.internal.cli.offline;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.inspect.WalReader;
 import io.ukehi.internal.inspect.WalReport;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.WalEntry;
 import io.ukehi.log.WalFault;
 import java.io.OutputStreamWriter;
@@ -25,8 +26,6 @@ import picocli.CommandLine.Parameters;
 final class WalDumpCommand implements Callable<Integer>
 {
     private static final int PREVIEW_LENGTH = 32;
-    private static final int NO_OP = 1;
-    private static final int COMMAND = 2;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "Data directory.")
     private Path directory;
@@ -121,9 +120,12 @@ final class WalDumpCommand implements Callable<Integer>
     {
         return switch (type)
         {
-            case NO_OP -> "no-op";
-            case COMMAND -> "command";
+            case EntryType.NO_OP -> "no-op";
+            case EntryType.COMMAND -> "command";
             case WalEntry.TYPE_OF_OLDER -> "bare command";
+            case EntryType.CHECK -> "check";
+            case EntryType.CHECK_RESULT -> "check result";
+            case EntryType.FAILURE -> "failure";
             default -> "type " + type;
         };
     }
