@@ -85,6 +85,7 @@ final class HttpProblems
                 case REJECTED_KEY_BARRED -> problem(410, "Key settled", "No request with this key is ever applied.");
                 case REJECTED_KEY_FORGOTTEN ->
                     problem(410, "Key forgotten", "An earlier request with this key may have been applied.");
+                case FAILED -> problem(500, "Failed", "The request has failed, and has changed nothing.");
                 case REJECTED_TOO_LARGE -> tooLarge();
                 case REJECTED_NUMBER_USED -> null;
                 default -> unavailable();

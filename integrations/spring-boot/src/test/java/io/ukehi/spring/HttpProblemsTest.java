@@ -87,7 +87,17 @@ class HttpProblemsTest
             {
                 slowCommand.join();
             }
+            if ("bug".equals(command))
+            {
+                throw new IllegalStateException("a bug");
+            }
             return "null".equals(command) ? null : command;
+        }
+
+        @Override
+        protected boolean failsAlone()
+        {
+            return true;
         }
 
         @Override
@@ -149,6 +159,7 @@ class HttpProblemsTest
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar").join());
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar").get());
             expect(422, "\"detail\":\"sold out\"", () -> shop.submit("caviar"));
+            expect(500, "\"title\":\"Failed\"", () -> shop.submit("bug").join());
             expect(507, "\"detail\":\"TIMER_LIMIT\"", () -> shop.submit("timers").join());
             expect(422, "Key reused", () -> shop.submit(RequestKey.of("a"), "milk").join());
             shop.settle(RequestKey.of("b")).join();
