@@ -63,7 +63,7 @@
             <validValue name="REJECTED_NUMBER_USED" sinceVersion="6" description="Not applied: the number is not above the last number that was applied for this sender">15</validValue>
             <validValue name="REJECTED_UNSUPPORTED" sinceVersion="6" description="Never sent: a client itself refuses request keys and names until all members know them">16</validValue>
             <validValue name="COMMITTED_WITH_NUMBER" sinceVersion="6" description="As COMMITTED, for a kept reply of a named sender: the command's number, an int64, comes before the state machine's bytes and counts in the length. A client reports it as COMMITTED">17</validValue>
-            <validValue name="FAILED" sinceVersion="7" description="The command has changed nothing and never will: the state machine has thrown and undone it, or an operator has passed over it. The index is that of its entry">18</validValue>
+            <validValue name="FAILED" sinceVersion="7" description="The command has changed nothing and never will: the state machine has thrown and undone it, or an operator has passed over it. The index is that of its entry. For a named sender the command's number follows, an int64 that is 0 if it had none">18</validValue>
         </enum>
         <enum name="CommandKind" encodingType="int32" description="What a CommandRecord asks for. A client may send other kinds than PLAIN only after a ConnectReply has said that keys and names are AVAILABLE">
             <validValue name="PLAIN" description="A command; the user's bytes follow">0</validValue>

@@ -4,6 +4,7 @@ import io.ukehi.client.ClientContext;
 import io.ukehi.client.Outcome;
 import io.ukehi.client.SenderException;
 import io.ukehi.client.UkehiClient;
+import io.ukehi.codecs.client.ReplyCode;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.agrona.DirectBuffer;
@@ -60,7 +61,14 @@ public final class TopicLink
             workCount++;
         }
         workCount += target.poll((id, outcome, code, index, token, reply, offset, length) ->
-            isInDoubt |= Outcome.COMMITTED != outcome);
+        {
+            if (ReplyCode.FAILED == code)
+            {
+                throw new IllegalStateException("a message has failed in entry " + index + " of the second cluster; " +
+                    "the next link goes on without it");
+            }
+            isInDoubt |= Outcome.COMMITTED != outcome;
+        });
         // The client sends each command until it is applied, or loses the name. Then sender() throws the reason.
         if (isInDoubt)
         {

@@ -24,7 +24,7 @@ public interface Sender
     /**
      * The highest number that is known to be applied for this name; 0 if there is none. Before this client's first
      * numbered command the value is final, because no command of an earlier holder can be applied any more. Afterwards
-     * it rises with the replies.
+     * it rises with the replies. A command that has failed counts too, because it has used up its number.
      */
     long lastApplied();
 
@@ -35,4 +35,13 @@ public interface Sender
      * drops the reply when it comes.
      */
     List<NumberedReply> newestReplies();
+
+    /**
+     * The numbers of the newest commands of earlier holders that have failed and changed nothing, oldest first. These
+     * commands have no reply. The cluster keeps their numbers for as long as it keeps {@link #newestReplies()}.
+     */
+    default List<Long> newestFailures()
+    {
+        return List.of();
+    }
 }

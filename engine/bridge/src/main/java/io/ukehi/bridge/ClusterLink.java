@@ -157,6 +157,12 @@ final class ClusterLink implements PushListener
         final int offset,
         final int length)
     {
+        if (correlationId == greetingId && ReplyCode.FAILED == code)
+        {
+            // An operator has passed over the greeting, so the bridge does not know this gateway yet.
+            detach();
+            return;
+        }
         greetingIndex = correlationId == greetingId ? index : greetingIndex;
         if (correlationId == greetingId && Outcome.COMMITTED == outcome &&
             (GatewayProtocol.MAGIC.length != length || !GatewayProtocol.hasMagic(buffer, offset, length)))

@@ -2,7 +2,7 @@ package io.ukehi.client;
 
 import io.ukehi.codecs.client.ReplyCode;
 
-/** Thrown if a command was rejected. It was certainly not applied. */
+/** Thrown if a command was rejected, or has {@linkplain ReplyCode#FAILED failed}. It has changed nothing. */
 public class CommandRejectedException extends UkehiClientException
 {
     private static final long serialVersionUID = 1L;

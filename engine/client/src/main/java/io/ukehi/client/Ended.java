@@ -33,7 +33,7 @@ record Ended(ReplyCode code, long index, long token, byte[] reply)
             case REPEATED -> new Settlement.Applied(index, token, reply);
             case REJECTED_KEY_BARRED -> new Settlement.NeverApplied();
             case REJECTED_KEY_FORGOTTEN -> new Settlement.Forgotten();
-            default -> throw Explanations.rejected(code);
+            default -> throw Explanations.rejected(code, index);
         };
     }
 
@@ -53,7 +53,7 @@ record Ended(ReplyCode code, long index, long token, byte[] reply)
     {
         if (ReplyCode.COMMITTED != code && ReplyCode.REPEATED != code)
         {
-            throw Explanations.rejected(code);
+            throw Explanations.rejected(code, index);
         }
     }
 }

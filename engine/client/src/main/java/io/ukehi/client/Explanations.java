@@ -64,10 +64,12 @@ final class Explanations
     }
 
     /** @param code of a command that has ended as {@link Outcome#REJECTED}. */
-    static UkehiClientException rejected(final ReplyCode code)
+    static UkehiClientException rejected(final ReplyCode code, final long index)
     {
         return switch (code)
         {
+            case FAILED -> new CommandRejectedException(code, "the command has failed and changed nothing, because " +
+                "the state machine threw or an operator passed over it: see the members' logs for entry " + index);
             case REJECTED_KEY_REUSED -> new KeyReusedException("an earlier command with this request key had other " +
                 "bytes, so this one was not applied: give each request its own key, and repeat it byte for byte");
             case REJECTED_KEY_BARRED -> new KeyBarredException(code, "this request key was settled as never " +

@@ -1,5 +1,6 @@
 package io.ukehi.client;
 
+import io.ukehi.codecs.client.ReplyCode;
 import io.ukehi.codecs.client.ReplyRecordDecoder;
 import io.ukehi.codecs.client.SenderCode;
 import io.ukehi.codecs.client.SenderOpenedDecoder;
@@ -35,6 +36,8 @@ final class HeldName implements Sender
     private final AtomicLong lastApplied = new AtomicLong();
     private volatile List<NumberedReply> newestReplies = List.of();
     private final List<NumberedReply> inherited = new ArrayList<>();
+    private volatile List<Long> newestFailures = List.of();
+    private final List<Long> inheritedFailures = new ArrayList<>();
     /** The sequence numbers of the kept replies of earlier holders that have not come yet. */
     private long nextInherited = 1;
     private long lastInherited;
@@ -68,6 +71,12 @@ final class HeldName implements Sender
     public List<NumberedReply> newestReplies()
     {
         return newestReplies;
+    }
+
+    @Override
+    public List<Long> newestFailures()
+    {
+        return newestFailures;
     }
 
     /** Whether this client has had the name. */
@@ -202,7 +211,7 @@ final class HeldName implements Sender
     /**
      * Takes a kept reply of an earlier holder. They come in order, and the next request asks again for lost ones.
      *
-     * @param number that the sender has given the command if it was applied; otherwise 0.
+     * @param number that the sender has given the command if it was applied or has failed; otherwise 0.
      */
     void onInherited(
         final ReplyRecordDecoder reply, final long number, final DirectBuffer buffer, final int offset,
@@ -213,7 +222,11 @@ final class HeldName implements Sender
             return;
         }
         nextInherited++;
-        if (number > 0)
+        if (number > 0 && ReplyCode.FAILED.value() == reply.codeRaw())
+        {
+            inheritedFailures.add(number);
+        }
+        else if (number > 0)
         {
             inherited.add(
                 new NumberedReply(number, reply.index(), reply.token(), AsyncCalls.copy(buffer, offset, length)));
@@ -222,10 +235,12 @@ final class HeldName implements Sender
         {
             newestReplies = List.copyOf(inherited);
             inherited.clear();
+            newestFailures = List.copyOf(inheritedFailures);
+            inheritedFailures.clear();
         }
     }
 
-    /** A command of this client was applied, with or without a number. */
+    /** A command of this client was applied or has failed, with or without a number. */
     void onApplied(final long sequence)
     {
         final long number = numbers.of(sequence);

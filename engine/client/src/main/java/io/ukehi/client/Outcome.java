@@ -7,8 +7,8 @@ public enum Outcome
     COMMITTED,
 
     /**
-     * The cluster has refused a command with a request key or a sender's number for good, and the listener's code says
-     * why. No other command has this outcome: the client sends it again until it has another one.
+     * The command has changed nothing and never will. The listener's code says why: the cluster has refused its request
+     * key or its sender's number, or the command has {@linkplain io.ukehi.codecs.client.ReplyCode#FAILED failed}.
      */
     REJECTED,
 

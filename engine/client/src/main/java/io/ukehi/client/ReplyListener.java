@@ -18,7 +18,7 @@ public interface ReplyListener
      * @param code          {@link ReplyCode#COMMITTED} with {@link Outcome#COMMITTED}, or {@link ReplyCode#REPEATED}
      *                      if an earlier command had the request key; the reason with {@link Outcome#REJECTED};
      *                      {@link ReplyCode#NULL_VAL} with {@link Outcome#UNKNOWN}.
-     * @param index         the command's log index, greater than 0 if it was committed; otherwise 0.
+     * @param index         the command's log index, greater than 0 if it was committed or has failed; otherwise 0.
      * @param token         the command's fencing token if it was committed; otherwise 0.
      * @param buffer        holds the state machine's reply; copy it if you need it after the call.
      * @param offset        the offset of the reply in the buffer.

@@ -684,6 +684,8 @@ final class Session
                         buffer, offset + Long.BYTES, length - Long.BYTES);
                 }
             }
+            case FAILED -> onEnded(
+                reply, code, length < Long.BYTES ? 0 : buffer.getLong(offset, LITTLE_ENDIAN), buffer, offset, 0);
             case REJECTED_KEY_REUSED, REJECTED_KEY_BARRED, REJECTED_KEY_FORGOTTEN, REJECTED_KEYS_FULL,
                 REJECTED_NUMBER_USED -> onEnded(reply, code, 0, buffer, offset, length);
             case SESSION_LOST ->
@@ -736,7 +738,7 @@ final class Session
             obstacle = null;
             shutOuts.onCommitted();
             confirmations.onReply(length);
-            if (null != name && ReplyCode.COMMITTED == code)
+            if (null != name && (ReplyCode.COMMITTED == code || ReplyCode.FAILED == code))
             {
                 name.onApplied(reply.sequence());
             }

@@ -423,7 +423,7 @@ public final class UkehiClient implements AutoCloseable
      * @param length in bytes.
      * @param reply  gets the state machine's reply at 0; expandable, or long enough for it.
      * @return length of the reply in bytes.
-     * @throws CommandRejectedException if the cluster refused the command. It was not applied.
+     * @throws CommandRejectedException if the cluster refused the command, or it has failed. It was not applied.
      * @throws ClientTimeoutException   if there was no leader. The command was not applied.
      * @throws OutcomeUnknownException  if the command was sent but no answer came in time, or the thread was
      *                                  interrupted.

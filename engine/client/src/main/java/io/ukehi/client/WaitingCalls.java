@@ -221,6 +221,10 @@ final class WaitingCalls
         {
             throw Explanations.unknown(core, ctx, id, clock.nanoTime() - startNs);
         }
+        if (ReplyCode.FAILED == replyCode)
+        {
+            throw Explanations.rejected(replyCode, replyIndex);
+        }
     }
 
     /**

@@ -36,6 +36,7 @@ import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.QueryFailedException;
 import io.ukehi.statemachine.Services;
 import io.ukehi.statemachine.StateMachine;
+import io.ukehi.statemachine.StateMachineException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -44,6 +45,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -73,6 +76,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
     private static final SessionLimits SESSIONS = new SessionLimits(1, 100 * YEAR_NS, 1024, 1 << 30, 1 << 30);
     private static final int MAX_IDLE_CYCLES = 100_000;
     private static final int MAX_SNAPSHOT_ATTEMPTS = 20;
+    private static final Pattern FAILED_CALL = Pattern.compile("threw from (.+?) at index ");
 
     private final Supplier<M> factory;
     private final ScratchStorage storage = new ScratchStorage();
@@ -381,7 +385,7 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
         {
             replica.onCycle(nowNs + writingNs, nowNs);
             isDone = isDone || step.getAsBoolean();
-            final int workCount = replica.doWork() + log.flusher().doWork() + snapshots.worker().doWork();
+            final int workCount = runReplica() + log.flusher().doWork() + snapshots.worker().doWork();
             if (isDone && 0 == workCount && replica.isQuiet())
             {
                 return;
@@ -389,6 +393,21 @@ final class MemberInMemory<M extends StateMachine> implements ReplicaListener
             idleCount = workCount > 0 ? 0 : idleCount;
         }
         throw new AssertionError("the replica makes no progress at index " + replica.appliedIndex());
+    }
+
+    /** Replaces the advice for operators, which is of no use in a test. */
+    private int runReplica()
+    {
+        try
+        {
+            return replica.doWork();
+        }
+        catch (final StateMachineException ex)
+        {
+            final Matcher call = FAILED_CALL.matcher(ex.getMessage());
+            throw !call.find() ? ex : new StateMachineException(call.group(1), ex.index(), ex.term(), ex.getCause(),
+                "Correct the state machine. An exception ends a test, even if the call would fail alone in a cluster");
+        }
     }
 
     @Override

@@ -79,6 +79,14 @@ class FailingCallbackTest
     }
 
     @Test
+    void shouldGiveNoAdviceForOperators()
+    {
+        final StateMachineTester<Failing> tester = new StateMachineTester<>(() -> new Failing("onSessionOpened"));
+        final String message = assertThrows(StateMachineException.class, () -> tester.apply(new byte[1])).getMessage();
+        assertTrue(message.contains("from onSessionOpened at") && message.endsWith("alone in a cluster"), message);
+    }
+
+    @Test
     void shouldNameTheEntryOfTheSessionWhenOnSessionOpenedThrows()
     {
         final StateMachineTester<Failing> healthy = new StateMachineTester<>(() -> new Failing("none"));

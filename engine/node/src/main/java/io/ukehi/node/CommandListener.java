@@ -14,7 +14,7 @@ public interface CommandListener
      *
      * @param correlationId the id that {@link UkehiNode#offer} returned for the command.
      * @param outcome       how the command ended.
-     * @param index         the command's index in the log; 0 unless it was committed.
+     * @param index         the command's index in the log; 0 unless it was committed or has failed.
      * @param fencingToken  the command's fencing token; 0 unless it was committed.
      * @param reply         the buffer with the state machine's reply. The node reuses it, so it is valid only during
      *                      the call.

@@ -22,5 +22,11 @@ public enum CommandOutcome
      * The node stopped before the command ended, or a future has waited 30 seconds since the node lost its leadership.
      * The command may have been applied, or may still be applied.
      */
-    UNKNOWN
+    UNKNOWN,
+
+    /**
+     * The command has changed nothing and never will: the state machine has thrown and undone it, or an operator has
+     * passed over it. The members' logs have the reason under the result's index.
+     */
+    FAILED
 }

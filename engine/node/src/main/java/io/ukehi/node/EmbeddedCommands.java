@@ -235,6 +235,12 @@ final class EmbeddedCommands
         onEnded(correlationId, outcome, 0, 0, NOTHING, 0, 0);
     }
 
+    /** Duty-cycle thread: the command of an entry has failed. */
+    void onFailed(final long correlationId, final long index)
+    {
+        onEnded(correlationId, CommandOutcome.FAILED, index, 0, NOTHING, 0, 0);
+    }
+
     /** Duty-cycle thread: a command ended. */
     void onEnded(
         final long correlationId,

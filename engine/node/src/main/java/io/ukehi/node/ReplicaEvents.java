@@ -245,6 +245,15 @@ final class ReplicaEvents extends ClientReplies
     }
 
     @Override
+    public void onFailed(final long sessionId, final long correlationId, final long index)
+    {
+        if (sessionId == commands.sessionId())
+        {
+            commands.onFailed(correlationId, index);
+        }
+    }
+
+    @Override
     public void onSuperseded(final long sessionId, final long correlationId)
     {
         // A client sends unanswered commands again, to the next leader.

@@ -204,6 +204,7 @@ public final class ClientAdapter
             case ConnectDecoder.TEMPLATE_ID ->
             {
                 connect.wrap(buffer, blockOffset, blockLength, version);
+                request.version = version;
                 final DropReason fault = textFault(buffer, restOffset, restLength, ClientResponseChannel.MAX_LENGTH);
                 if (null == fault)
                 {

@@ -3,6 +3,7 @@ package io.ukehi.internal.transport;
 import io.aeron.CommonContext;
 import io.ukehi.codecs.client.AdminCode;
 import io.ukehi.codecs.client.AdminOperation;
+import io.ukehi.codecs.client.CommandKind;
 import io.ukehi.codecs.client.CommandRecordEncoder;
 import io.ukehi.codecs.client.ConnectCode;
 import io.ukehi.codecs.client.QueryCode;
@@ -126,6 +127,10 @@ final class ClientDispatcher implements MessageAssembler.Receiver
         {
             if (request.correlationId >= client.waitingSequence)
             {
+                if (CommandKind.PLAIN.value() != request.kind)
+                {
+                    client.outbox.failureCodes.onRejectable(request.correlationId, request.correlationId);
+                }
                 final ReplyCode code = request.length - IDS_LENGTH > maxCommandLength ?
                     ReplyCode.REJECTED_TOO_LARGE : to.onCommand(request);
                 client.waitingSequence = ClientHandler.COMMAND_LATER == code ? request.correlationId : 0;

@@ -31,6 +31,7 @@ final class ClientOutbox
 
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
+    final FailureCodes failureCodes = new FailureCodes();
     long connectCorrelationId;
     /** Accepted queries that the client has no answer to. */
     int queryCount;
@@ -161,6 +162,11 @@ final class ClientOutbox
         final int offset,
         final int length)
     {
+        final ReplyCode known = ReplyCode.FAILED == code ? failureCodes.of(sequence, length > 0) : code;
+        if (known != code)
+        {
+            return gather(sequence, known, FailureCodes.indexOf(known, sequence), 0, NOTHING, 0, 0);
+        }
         final int recordLength = ClientMessageEncoder.replyRecordLength(length);
         final int datagramLength = Math.min(sender.outlet().maxPayloadLength(), MessageSender.SHORT_LENGTH);
         if (null == gathered || gatheredLength + recordLength > datagramLength)
@@ -263,6 +269,7 @@ final class ClientOutbox
     {
         if (first <= last)
         {
+            failureCodes.onRejectable(first, last);
             backlog.owe(first);
             backlog.owe(last);
         }

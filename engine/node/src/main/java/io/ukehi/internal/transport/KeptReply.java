@@ -42,14 +42,14 @@ public final class KeptReply
         return this;
     }
 
-    /** Only the next holder of a name needs a number, and only that of a command that was applied. */
+    /** Only the next holder of a name needs a number, and only that of a command that was applied or has failed. */
     private void keepOrSkipNumber()
     {
         if (ReplyCode.COMMITTED == code && 0 != buffer.getLong(offset, LITTLE_ENDIAN))
         {
             code = ReplyCode.COMMITTED_WITH_NUMBER;
         }
-        else
+        else if (ReplyCode.FAILED != code)
         {
             offset += SessionState.NUMBER_LENGTH;
             length -= SessionState.NUMBER_LENGTH;
