@@ -359,7 +359,11 @@ final class FaultInjector
         {
             return;
         }
-        if (random.nextBoolean())
+        if (0 == random.nextInt(6))
+        {
+            world.programs().order(node, random);
+        }
+        else if (random.nextBoolean())
         {
             if (node.raft().transferLeadership(1 + random.nextInt(settings.size)))
             {

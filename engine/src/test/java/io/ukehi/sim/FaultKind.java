@@ -79,6 +79,8 @@ public enum FaultKind
     UNHEARD_SUCCESSOR,
     /** A leader is asked to give up leadership. */
     STEP_DOWN,
+    /** An operator holds, releases or raises the state machine version. */
+    VERSION_ORDER,
     /** A leader accepts a change of the members. */
     MEMBERS_CHANGED,
     /** A change removes the leader that accepts it. */
@@ -155,6 +157,8 @@ public enum FaultKind
     LISTENER_THROWS,
     /** The state machine throws at a query. */
     QUERY_THROWS,
+    /** The state machine throws at a command, which fails alone. */
+    COMMAND_THROWS,
     /** A listener closes its client. */
     LISTENER_CLOSES,
     /** A user trusts a lock that another one wants. */

@@ -37,7 +37,7 @@ final class KvDialect implements Dialect
         final StateMachine store = new CheckedStore(world);
         final long longestTimerNs = 4 * world.settings().electionMaxNs;
         final StateMachine timed = new TimedMachine(new PushingMachine(store, world.subscribers()), longestTimerNs);
-        return new Doorman(new OnceMachine(timed, world), world);
+        return new FailingMachine(new Doorman(new OnceMachine(timed, world), world), world);
     }
 
     /** A CAS with two of the longest values. */

@@ -1,6 +1,7 @@
 package io.ukehi.sim;
 
 import io.ukehi.check.LinearizabilityChecker;
+import io.ukehi.internal.checks.Checks;
 import java.util.function.BooleanSupplier;
 
 /** What has to be so at the end, when all faults are over. */
@@ -89,6 +90,23 @@ final class LastChecks
         {
             world.step();
         }
+        await(this::isVerified, world.timeNs() + timeoutNs, "all members verify the last command");
+    }
+
+    /** Whether all members have passed a check after the last command, as far as their settings allow one. */
+    private boolean isVerified()
+    {
+        final SimNode leader = world.leader();
+        if (null == leader)
+        {
+            return false;
+        }
+        final Checks checks = leader.replica().checks();
+        return !checks.areOn() || !checks.areAgreed() || world.nodes().stream()
+            .filter(node -> leader.raft().configuration().isMember(node.id()))
+            .allMatch(node -> node.isUp() && (!node.replica().checks().areOn() ||
+            node.replica().checks().verifiedIndex() >= world.workload().lastAppliedIndex())) ||
+            0 == leader.replica().stateDigest();
     }
 
     /** Each user makes its last calls, and gets the rest of its messages. Then the cluster comes to rest again. */

@@ -185,6 +185,7 @@ final class LogReader extends User
             }
             else
             {
+                check(!world.workload().isDoomed((int)command.correlationId()), "a subscriber gets no failed command");
                 check(others.add(command.correlationId()), "a subscriber gets each command once");
             }
             if (happens(500))

@@ -108,6 +108,14 @@ final class NodeListener extends ClientReplies
     }
 
     @Override
+    public void onFailed(final long sessionId, final long correlationId, final long index)
+    {
+        Violation.check(!world.dialect().isKeyValue() || world.workload().isDoomed((int)correlationId),
+            "only a command that throws is called failed", node.id(), index);
+        world.workload().onRejected(node, (int)correlationId);
+    }
+
+    @Override
     public void onSuperseded(final long sessionId, final long correlationId)
     {
         // A client with a session sends it again.

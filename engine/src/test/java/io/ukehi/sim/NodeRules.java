@@ -116,6 +116,9 @@ final class NodeRules
         Violation.check(installed == installedIndex || committedIndex < installed,
             "a snapshot is installed only if it is of more than is committed here", node.id(), committedIndex);
         final long applied = replica.appliedIndex();
+        Violation.check(!replica.checks().isWrong() && !replica.checks().isDisputed() &&
+            0 == replica.checks().stateDifferenceCount() + replica.checks().replyDifferenceCount(),
+            "checks find no difference between equal builds", node.id(), applied);
         if (applied != appliedIndex)
         {
             Violation.check(applied > appliedIndex, "a state never goes back", node.id(), applied);

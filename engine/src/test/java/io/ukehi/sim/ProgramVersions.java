@@ -1,12 +1,14 @@
 package io.ukehi.sim;
 
+import io.ukehi.internal.consensus.RulesControl;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.StateMachine;
 import java.util.Arrays;
-import org.agrona.collections.Long2LongHashMap;
+import java.util.BitSet;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * A rolling upgrade that never ends: a node comes back with the program that it had or with the next one, and each
@@ -24,6 +26,8 @@ final class ProgramVersions
     private final Long2LongHashMap versionAt = new Long2LongHashMap(-1);
     /** Highest version that an operator has heard of, and that each program knows which is started. */
     private int inForce;
+    /** The versions that an operator has asked for. */
+    private final BitSet raised = new BitSet();
 
     ProgramVersions(final Dialect dialect, final int size)
     {
@@ -38,6 +42,35 @@ final class ProgramVersions
         programs[id] = Math.max(inForce, programs[id] + (isUpgrade ? 1 : 0));
         final int known = programs[id];
         return new Program(id, dialect.newStateMachine(), known);
+    }
+
+    /** An operator holds, releases or raises the version. */
+    void order(final SimNode node, final SimRandom random)
+    {
+        final RulesControl rules = node.raft().rules();
+        try
+        {
+            final long index = switch (random.nextInt(4))
+            {
+                case 0 -> rules.release();
+                case 1 -> raise(rules, Math.max(0, rules.inForce() + random.between(-1, 2)));
+                default -> rules.hold();
+            };
+            if (index > 0)
+            {
+                node.world().hit(FaultKind.VERSION_ORDER);
+            }
+        }
+        catch (final IllegalArgumentException refusal)
+        {
+            node.world().say(refusal.getMessage());
+        }
+    }
+
+    private long raise(final RulesControl rules, final int version)
+    {
+        raised.set(version);
+        return rules.raise(version);
     }
 
     /** The state machine of a program that knows some versions. */
@@ -102,6 +135,8 @@ final class ProgramVersions
         }
         else if (version > before.rulesVersion())
         {
+            Violation.check(!before.isRulesHeld() || !configuration.isRulesHeld() || raised.get(version),
+                "only an operator raises a version that is held", 0, version);
             for (final int id : configuration.members())
             {
                 Violation.check(programs[id] >= version, "a version begins when all members know it", id, version);

@@ -152,7 +152,8 @@ final class SimNode implements RaftInvariants.Replica
             new ReplicaLimits(
                 settings.applyLimit, settings.pendingLimit, world.maxReplyLength(), settings.maxTokenSequence,
                 sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
-                hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT),
+                hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
+                .with(settings.checksOf(id)),
             listener);
         if (null != snapshots)
         {

@@ -7,6 +7,7 @@ import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.kv.KvStatus;
 import io.ukehi.statemachine.CommandHeader;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,6 +24,8 @@ final class Workload
     private final SimSettings settings;
     private final SimRandom random;
     private final History history = new History();
+    /** The commands at which the {@link FailingMachine} throws. */
+    private final BitSet doomed = new BitSet();
     private final int[] current;
     private final int[] target;
     private final long[] deadlineNs;
@@ -33,6 +36,7 @@ final class Workload
     private boolean isEnding;
     private boolean isReadingLast;
     private int endedCount;
+    private long lastAppliedIndex;
 
     Workload(final World world, final SimRandom random)
     {
@@ -123,6 +127,15 @@ final class Workload
         {
             onRejected(node, op);
         }
+        else if (world.dialect().isKeyValue() && !isEnding && node.replica().checks().areAgreed())
+        {
+            doomed.set(op, random.chance(settings.failureRate));
+        }
+    }
+
+    boolean isDoomed(final int op)
+    {
+        return doomed.get(op);
     }
 
     private int encode(final int op)
@@ -161,10 +174,16 @@ final class Workload
         if (0 == applied[index])
         {
             applied[index] = digest;
+            lastAppliedIndex = Math.max(lastAppliedIndex, index);
             Violation.check(Call.NO_OP == op || history.applied(op, index),
                 "a command is applied once, and not if it was rejected", node.id(), index);
         }
         Violation.check(applied[index] == digest, "every node applies the same and answers the same", node.id(), index);
+    }
+
+    long lastAppliedIndex()
+    {
+        return lastAppliedIndex;
     }
 
     /** Whether the command at an index was seen to be applied. */
