@@ -121,6 +121,19 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
+    void shouldShowNoStateFromTheCycleInWhichTheLeaderRecordsAnother()
+    {
+        begin(new Build().fee("2"), new Build(), new Build());
+        final long index = offer("pay");
+        while (one.replica.raft().findings().result().index() < index)
+        {
+            run(1);
+        }
+
+        assertFalse(one.replica.checks().isReadable());
+    }
+
+    @Test
     void shouldKeepNoSnapshotOfAStateThatDiffers()
     {
         snapshots = AT_EACH_ENTRY;
@@ -132,6 +145,35 @@ class ChecksTest extends ThreeMembers
         three.start(new Build());
         run(1000);
         assertAllHave(1);
+    }
+
+    @Test
+    void shouldFinishNoSnapshotBeforeItsResultIsCommitted()
+    {
+        snapshots = AT_EACH_ENTRY;
+        begin(Build::new);
+        final long index = offer("pay");
+        while (one.replica.checks().verifiedIndex() < index)
+        {
+            run(1);
+        }
+        two.stop();
+        three.stop();
+        run(1000);
+
+        assertTrue(one.store.newest().index() < index);
+    }
+
+    @Test
+    void shouldNameTheEntriesBeforeABlankResultToo()
+    {
+        begin(new Build(), plain(new Build(), -1), plain(new Build(), -1));
+        send("pay");
+        restartAll(Build::new);
+        three.start(new Build().fee("2"));
+        run(1000);
+
+        three.assertStopped("after entries 1 to ");
     }
 
     @Test

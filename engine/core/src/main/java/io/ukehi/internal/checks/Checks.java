@@ -166,6 +166,7 @@ public final class Checks implements EntryWatcher
     {
         result.read(buffer, offset, length);
         comparison.withResult(result, isReplaying, nowNs);
+        comparison.onCommitted(result);
         return !comparison.isWrong();
     }
 
@@ -210,17 +211,24 @@ public final class Checks implements EntryWatcher
     {
         comparison.ledToIndex = Role.LEADER == raft.role() ? applier.appliedIndex() : comparison.ledToIndex;
         int workCount = comparison.isWrong() ? 0 : failures.doWork(isReplaying, nowNs);
-        if (!failures.isContradicted())
-        {
-            comparison.withResult(raft.findings().result(), isReplaying, nowNs);
-        }
+        compareWithNewest();
         if (!isReplaying && areAgreed())
         {
             workCount += failures.isContradicted() ? 0 : reports.doWork(nowNs);
             workCount += recorder.doWork(nowNs);
         }
         comparison.doWork(nowNs);
+        // A leader that has just recorded another state answers no query. It stops later, so that it sends the entry.
+        compareWithNewest();
         return workCount;
+    }
+
+    private void compareWithNewest()
+    {
+        if (!failures.isContradicted())
+        {
+            comparison.withResult(raft.findings().result(), isReplaying, nowNs);
+        }
     }
 
     /** Time until the next deadline, in nanoseconds; {@link Long#MAX_VALUE} if there is none. */
@@ -251,7 +259,7 @@ public final class Checks implements EntryWatcher
     {
         final long index = !areAgreed() || !digester.hasDigest() ? 0 :
             Math.max(applier.failedCalls().changedIndex(), isUnconfirmed() ? comparison.acceptedIndex + 1 : 0);
-        if (index > comparison.verifiedIndex)
+        if (index > comparison.settledIndex)
         {
             reports.want(index);
         }
@@ -264,10 +272,16 @@ public final class Checks implements EntryWatcher
         return comparison.verifiedIndex;
     }
 
+    /** As {@link #verifiedIndex()}, but only a committed result counts, which no later leader can replace. */
+    public long settledIndex()
+    {
+        return comparison.settledIndex;
+    }
+
     /** Whether the operator has accepted a state that no majority is known to have. */
     public boolean isUnconfirmed()
     {
-        return policy.isOn() && comparison.acceptedIndex > 0 && comparison.verifiedIndex <= comparison.acceptedIndex;
+        return policy.isOn() && comparison.acceptedIndex > 0 && comparison.settledIndex <= comparison.acceptedIndex;
     }
 
     /** Whether the member waits for a majority to decide about a failed call. */

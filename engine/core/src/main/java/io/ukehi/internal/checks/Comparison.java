@@ -36,6 +36,8 @@ final class Comparison
 
     /** The last check whose result this member has matched, or whose difference the operator has accepted. */
     long verifiedIndex;
+    /** The last such check whose result is committed. A new leader may drop a later one, and record another state. */
+    long settledIndex;
     /** The last entry that this member had applied while it led. */
     long ledToIndex;
     /** The first check at which a voter had another state. It is a dispute while it is above the verified one. */
@@ -48,6 +50,8 @@ final class Comparison
     long acceptedIndex;
 
     private long loadedIndex;
+    /** The last settled check at which states were compared. A blank result says nothing about them. */
+    private long equalIndex;
     private long checkIndex;
     /** The first entries in which the states and the replies of the last check may have parted. */
     private long statesFrom;
@@ -82,7 +86,7 @@ final class Comparison
 
     void onCheck(final long index)
     {
-        statesFrom = Math.max(loadedIndex, verifiedIndex) + 1;
+        statesFrom = Math.max(loadedIndex, equalIndex) + 1;
         repliesFrom = checkIndex + 1;
         checkIndex = index;
     }
@@ -112,6 +116,16 @@ final class Comparison
         if (!own.isBlank() && !result.isBlank())
         {
             raft.digests().onAgreed(verifiedIndex);
+        }
+    }
+
+    /** The member applies the entry of a result, with which it has compared. */
+    void onCommitted(final Digests result)
+    {
+        if (result.index() == verifiedIndex)
+        {
+            settledIndex = verifiedIndex;
+            equalIndex = own.isBlank() || result.isBlank() ? equalIndex : verifiedIndex;
         }
     }
 

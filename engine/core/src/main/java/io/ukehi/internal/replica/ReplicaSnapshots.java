@@ -381,7 +381,7 @@ final class ReplicaSnapshots
         {
             return 0;
         }
-        final boolean isChecked = checks.verifiedIndex() >= checkIndex && !checks.isUnconfirmed();
+        final boolean isChecked = checks.settledIndex() >= checkIndex && !checks.isUnconfirmed();
         final boolean isLogLong = log.isFull() || applier.appliedBytes() - begunBytes > policy.maxLogBytes();
         final boolean isWanted = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
             !checks.isVerifying() && !checks.isUnconfirmed();
