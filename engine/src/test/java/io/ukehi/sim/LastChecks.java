@@ -70,10 +70,7 @@ final class LastChecks
         if (isPunctual)
         {
             // A new leader that still applies old entries comes to a long one later than the others.
-            while (!hasAppliedAll())
-            {
-                world.step();
-            }
+            await(this::hasAppliedAll, world.timeNs() + timeoutNs, "all members apply what is committed");
             world.longCommands().begin(LONG_COMMANDS, random.nextLong(20 * settings.electionMaxNs));
         }
         // A term may have run out of tokens while the users' last calls ended.
@@ -86,10 +83,7 @@ final class LastChecks
         {
             world.longCommands().check();
         }
-        while (null == world.leader() || !isTicking() && !hasAppliedAll())
-        {
-            world.step();
-        }
+        await(() -> isTicking() || hasAppliedAll(), world.timeNs() + timeoutNs, "all members apply what is committed");
         await(this::isVerified, world.timeNs() + timeoutNs, "all members verify the last command");
     }
 
@@ -185,10 +179,13 @@ final class LastChecks
         return true;
     }
 
+    /** A removed node may wait for ever for the record of a failure. */
     private boolean hasAppliedAll()
     {
-        return world.nodes().stream().allMatch(
-            node -> !node.isUp() || node.replica().appliedIndex() == node.raft().commitIndex());
+        final SimNode leader = world.leader();
+        return null != leader && world.nodes().stream()
+            .filter(node -> leader.raft().configuration().isMember(node.id()))
+            .allMatch(node -> !node.isUp() || node.replica().appliedIndex() == node.raft().commitIndex());
     }
 
     private static boolean isVoter(final SimNode node)

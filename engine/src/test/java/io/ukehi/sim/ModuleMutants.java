@@ -54,7 +54,7 @@ final class ModuleMutants
             new Mutant("undo: the digest keeps the changes", 91, "table/Tables",
                 "hashSum = hashSumBefore;", ""),
             new Mutant("undo: timers and messages stay", 91, "table/TableMachine",
-                "services.forget();", ""));
+                "services.forget();\n        isEnding", "isEnding"));
     }
 
     private static List<Mutant> huntedBy(final String test, final Mutant... mutants)

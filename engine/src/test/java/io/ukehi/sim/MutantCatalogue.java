@@ -42,6 +42,7 @@ final class MutantCatalogue
         MUTANTS.addAll(ModuleMutants.undo());
         MUTANTS.addAll(OnceMutants.keys());
         MUTANTS.addAll(OnceMutants.names());
+        MUTANTS.addAll(CheckMutants.all());
     }
 
     private MutantCatalogue()
@@ -142,7 +143,7 @@ final class MutantCatalogue
     private static void replica()
     {
         add(16, "what is not committed is applied", "internal/replica/Replica",
-            "final long commitIndex = raft.commitIndex();", "final long commitIndex = log.lastIndex();");
+            ": checks.applyTo();", ": log.lastIndex();");
         add(16, "a restarted node applies all of its log", "internal/log/LogRecovery",
             "Math.min(mark.commitIndex(), tail.index());", "tail.index();");
         add(30, "a command in flight is called rejected when leadership ends", "internal/replica/Replica",
@@ -337,7 +338,7 @@ final class MutantCatalogue
     {
         MUTANTS.add(new Mutant("sessions are forgotten by a snapshot", 29, "internal/replica/StateLoad", List.of(
             new Mutant.Edit("        applier.sessions().readFrom(sessions, 0, sessionsLength);\n", ""),
-            new Mutant.Edit("if (loaded.stateDigest() != applier.stateDigest())", "if (false)"))));
+            new Mutant.Edit("loaded.stateDigest() != applier.stateDigest()", "false"))));
         add(45, "a state is restored with the index before its own", "internal/replica/StateLoad",
             "applier.restore(loaded.index(),", "applier.restore(loaded.index() - 1,");
         add(45, "a snapshot holds what was applied after its index", "internal/table/SnapshotWalk",
@@ -487,9 +488,9 @@ final class MutantCatalogue
         MUTANTS.add(new Mutant("a member goes by its own timer limit", 71, "internal/replica/Replica", List.of(
             new Mutant.Edit("private final int applyLimit;", "private final int applyLimit; private int own;"),
             new Mutant.Edit("config.timerCapacity = limits", "config.timerCapacity = own = limits"),
-            new Mutant.Edit("final int applied = applier.apply(\n",
+            new Mutant.Edit("final long toIndex =",
                 "applier.appliedLimits().applyLimits(raft.configuration().withHeapLimits(own, 1));" +
-                "final int applied = applier.apply("))));
+                "final long toIndex ="))));
         add(71, "a snapshot does not bring the timer limit", "internal/replica/StateLoad",
             "applier.appliedLimits().applyLimits(agreed);",
             "applier.appliedLimits().applyLimits(Configuration.NONE.withStateLimit(agreed.stateLimit()));");

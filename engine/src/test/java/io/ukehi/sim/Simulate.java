@@ -2,12 +2,13 @@ package io.ukehi.sim;
 
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
- * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed twice: as a cluster with faults
- * ({@link World}), and as clusters with operators' mistakes ({@link MixUps}). With {@code --mix-ups} it runs only the
- * latter.
+ * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed as a cluster with faults
+ * ({@link World}), with {@link Restores} and {@link Upgrades}, and as clusters with operators' mistakes
+ * ({@link MixUps}). With {@code --mix-ups} it runs only the last.
  */
 public final class Simulate
 {
@@ -87,31 +88,30 @@ public final class Simulate
     private static String mixUpReport(final long seed)
     {
         final MixUps world = new MixUps(seed);
+        return reportOf(world::run, world::describe, seed + " --mix-ups");
+    }
+
+    /** What went wrong first in a seed's small simulations; null if nothing did. */
+    private static String smallReport(final long seed)
+    {
+        final Restores restores = new Restores(seed);
+        final Upgrades upgrades = new Upgrades(seed);
+        String report = reportOf(restores::run, restores::describe, Long.toString(seed));
+        report = null != report ? report : reportOf(upgrades::run, upgrades::describe, Long.toString(seed));
+        return null != report ? report : mixUpReport(seed);
+    }
+
+    private static String reportOf(final Runnable simulation, final Supplier<String> story, final String arguments)
+    {
         try
         {
-            world.run();
+            simulation.run();
             return null;
         }
         catch (final Violation violation)
         {
-            return "VIOLATION: " + violation.getMessage() + "\n" + world.describe() + "\n" + stackOf(violation) +
-                "replay: ./ukehi simulate --seed " + seed + " --mix-ups";
-        }
-    }
-
-    /** What went wrong in a seed's {@link Restores}, or else in its {@link MixUps}; null if nothing did. */
-    private static String smallReport(final long seed)
-    {
-        final Restores world = new Restores(seed);
-        try
-        {
-            world.run();
-            return mixUpReport(seed);
-        }
-        catch (final Violation violation)
-        {
-            return "VIOLATION: " + violation.getMessage() + "\n" + world.describe() + "\n" + stackOf(violation) +
-                "replay: ./ukehi simulate --seed " + seed;
+            return "VIOLATION: " + violation.getMessage() + "\n" + story.get() + "\n" + stackOf(violation) +
+                "replay: ./ukehi simulate --seed " + arguments;
         }
     }
 
@@ -144,6 +144,7 @@ public final class Simulate
                 world.run(events);
                 total += world.events();
                 new Restores(seed + i).run();
+                Upgrades.simulate(seed + i);
                 bad += isMixedUpWell(seed + i, out) ? 0 : 1;
             }
             catch (final Violation violation)

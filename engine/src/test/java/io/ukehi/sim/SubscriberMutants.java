@@ -14,7 +14,7 @@ final class SubscriberMutants
         return List.of(
             new Mutant("a subscriber of the log gets what is not applied", 64,
                 "internal/replica/LogSource",
-                "final long applied = replica.appliedIndex();", "final long applied = log.lastIndex();"),
+                "final long applied = replica.decidedIndex();", "final long applied = log.lastIndex();"),
             new Mutant("a subscriber of the log gets a command twice that was committed twice", 64,
                 "internal/replica/LogSource",
                 "if (unapplied.contains(run.index()) ||", "if ("),

@@ -94,6 +94,7 @@ public final class Swarm
         collect(world);
         new MixUps(seed).run();
         new Restores(seed).run();
+        Upgrades.simulate(seed);
     }
 
     private synchronized void collect(final World world)

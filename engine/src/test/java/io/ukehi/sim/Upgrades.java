@@ -1,0 +1,246 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.replica.SnapshotPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A small simulation of one to five members that run different builds of a {@link Ledger}, under faults of network and
+ * power. {@link UpgradeRules} and the {@link Chronicle} judge each step. At the end the faults stop, and an operator
+ * who follows the messages must get all members to run with the recorded state.
+ */
+final class Upgrades
+{
+    private static final long STEP_NS = 5 * SimSettings.MS;
+    private static final int FAULTY_STEPS = 500;
+    private static final int PATIENCE_STEPS = 10_000;
+    private static final int MAX_DELAY_STEPS = 64;
+
+    final List<UpgradeMember> members = new ArrayList<>();
+    final Chronicle chronicle;
+    final UpgradeOperator operator;
+    final UpgradeCallers callers;
+    final SnapshotPolicy snapshots;
+    final long checkIntervalNs;
+
+    private final long seed;
+    private final SimRandom random;
+    private final double lossRate;
+    private final double lateRate;
+    private final int stepsPerFault;
+    /** The messages for each member and each of the next steps. */
+    private final List<List<byte[]>> inboxes = new ArrayList<>();
+    private final StringBuilder story = new StringBuilder();
+    /** One side of a partition: a bit for each member, by its id. */
+    private int side;
+    private int steps = 1;
+    private boolean isCalm = true;
+    private boolean hasUncheckedSnapshot;
+    private Violation failure;
+
+    Upgrades(final long seed)
+    {
+        this.seed = seed;
+        random = new SimRandom(seed).split(9);
+        final int size = new int[]{1, 2, 3, 3, 3, 3, 3, 3, 4, 5}[random.nextInt(10)];
+        for (int id = 1; id <= size; id++)
+        {
+            members.add(new UpgradeMember(this, id, random.split(id)));
+        }
+        while (inboxes.size() < size * MAX_DELAY_STEPS)
+        {
+            inboxes.add(new ArrayList<>());
+        }
+        lossRate = random.rate(2, 0.2);
+        lateRate = random.rate(2, 0.2);
+        stepsPerFault = random.between(15, 80);
+        checkIntervalNs = random.between(2, 60) * STEP_NS;
+        chronicle = new Chronicle(size);
+        operator = new UpgradeOperator(this, random.split(10));
+        // A build without a digest refuses the snapshot of a build that has one.
+        snapshots = !operator.hasEqualDigests() || 0 == random.nextInt(3) ?
+            SnapshotPolicy.BY_HAND : new SnapshotPolicy(random.between(5, 50), 0, 0, 1, 0, random.nextInt(20), 4096);
+        callers = new UpgradeCallers(this, random.split(11));
+    }
+
+    /** Runs one seed, also for a {@link MutantHunt}. */
+    static void simulate(final long seed)
+    {
+        new Upgrades(seed).run();
+    }
+
+    /** @throws Violation if a rule is broken. */
+    void run()
+    {
+        try
+        {
+            await(() -> members.stream().allMatch(member -> member.isReady() && member.replica.checks().areAgreed() &&
+                member.replica.sessions().count() > 0), "the cluster begins");
+            isCalm = false;
+            for (int i = 0; i < FAULTY_STEPS && !hasUncheckedSnapshot; i++)
+            {
+                if (0 == random.nextInt(stepsPerFault))
+                {
+                    strike();
+                }
+                step();
+            }
+            if (!hasUncheckedSnapshot)
+            {
+                recover();
+            }
+        }
+        catch (final Throwable thrown)
+        {
+            throw fail(thrown instanceof Violation violation ? violation : new Violation(thrown.toString(), thrown));
+        }
+        finally
+        {
+            members.forEach(member -> member.end(false, 0));
+        }
+    }
+
+    private void strike()
+    {
+        final UpgradeMember any = members.get(random.nextInt(members.size()));
+        final UpgradeMember member =
+            random.nextBoolean() ? any : members.stream().filter(UpgradeMember::isLeader).findAny().orElse(any);
+        switch (random.nextInt(12))
+        {
+            case 0 -> member.end(random.nextBoolean(), random.nextLong(4 * UpgradeMember.ELECTION_MAX_NS));
+            case 1 -> member.operationsLeft = random.nextInt(20);
+            case 2, 3 -> side = 1 << member.id | (random.nextBoolean() ? 0 : 1 << any.id);
+            case 4, 5, 6 -> side = 0;
+            case 7 -> member.isSnapshotRequested |=
+                operator.hasEqualDigests() && member.isReady() && member.replica.takeSnapshot();
+            default -> operator.roll();
+        }
+    }
+
+    private void recover()
+    {
+        say("the faults end");
+        isCalm = true;
+        side = 0;
+        operator.unify();
+        settle(Ledger.PAY);
+
+        final RaftLog log = members.getFirst().replica.log();
+        final long lastIndex = log.lastIndex();
+        final long lastTerm = log.lastTerm();
+        final long endNs = timeNs() + checkIntervalNs + UpgradeMember.ELECTION_MAX_NS;
+        await(() -> timeNs() > endNs, "time passes");
+        Violation.check(log.lastIndex() == lastIndex || log.lastTerm() > lastTerm,
+            "an idle cluster appends nothing", 1, lastIndex);
+        settle(Ledger.PLAIN);
+        operator.tryLastRelease();
+    }
+
+    /** Sends a command, and waits until all members have the state that the log records after it. */
+    void settle(final int kind)
+    {
+        await(() -> callers.isAnswered() && members.stream().allMatch(UpgradeMember::isReady),
+            "all members start, and each command has an outcome");
+        callers.send(kind);
+        await(() -> callers.isAnswered() && members.stream().allMatch(this::isSettled),
+            "all members come to rest with the recorded state");
+    }
+
+    private boolean isSettled(final UpgradeMember member)
+    {
+        return member.isReady() && member.replica.isQuiet() && 0 == member.replica.timerCount() &&
+            member.replica.appliedIndex() == chronicle.result.position() &&
+            member.replica.checks().verifiedIndex() >= chronicle.result.state().index() &&
+            member.rules.ledger.state.isSame(chronicle.result.state()) &&
+            null == chronicle.failures.ceilingKey(chronicle.result.index());
+    }
+
+    void await(final BooleanSupplier isSo, final String what)
+    {
+        for (int i = 0; !isSo.getAsBoolean(); i++)
+        {
+            if (PATIENCE_STEPS == i)
+            {
+                throw new Violation("liveness: without faults " + what);
+            }
+            step();
+            if (members.stream().allMatch(member -> member.isReady() && member.replica.checks().isDisputed()))
+            {
+                operator.unify();
+            }
+        }
+    }
+
+    private void step()
+    {
+        steps++;
+        for (final UpgradeMember member : members)
+        {
+            final List<byte[]> inbox = inbox(member.id, 0);
+            member.step(inbox);
+            inbox.clear();
+        }
+        if (null != failure)
+        {
+            throw failure;
+        }
+    }
+
+    private List<byte[]> inbox(final int id, final int delaySteps)
+    {
+        return inboxes.get((id - 1) * MAX_DELAY_STEPS + (steps + delaySteps) % MAX_DELAY_STEPS);
+    }
+
+    /** A message arrives in the next step, or late, or both, or never. */
+    void send(final int fromId, final int toId, final byte[] message)
+    {
+        if ((side >> fromId & 1) != (side >> toId & 1))
+        {
+            return;
+        }
+        if (isCalm || !random.chance(lossRate))
+        {
+            inbox(toId, 1).add(message);
+        }
+        if (!isCalm && random.chance(lateRate))
+        {
+            inbox(toId, random.between(2, random.between(2, MAX_DELAY_STEPS - 1))).add(message);
+        }
+    }
+
+    /** The operator has forced a snapshot. No build can correct it if it is wrong, so the run ends here. */
+    void onUncheckedSnapshot()
+    {
+        hasUncheckedSnapshot = true;
+    }
+
+    /** Returns the first violation of the run. */
+    Violation fail(final Violation violation)
+    {
+        failure = null == failure ? violation : failure;
+        return failure;
+    }
+
+    boolean isCalm()
+    {
+        return isCalm;
+    }
+
+    long timeNs()
+    {
+        return steps * STEP_NS;
+    }
+
+    void say(final String text)
+    {
+        story.append("\n  ").append(timeNs() / SimSettings.MS).append(" ms: ").append(text);
+    }
+
+    /** What has happened, for a failure. */
+    String describe()
+    {
+        return "seed " + seed + ", " + members.size() + " members with different builds" + story;
+    }
+}
