@@ -153,7 +153,7 @@ final class SimNode implements RaftInvariants.Replica
                 settings.applyLimit, settings.pendingLimit, world.maxReplyLength(), settings.maxTokenSequence,
                 sessionLimits, READ_QUEUE_LENGTH, settings.pendingLength,
                 hasFewTimers ? random.between(1, FEW_TIMERS) : Configuration.NO_TIMER_LIMIT)
-                .with(settings.checksOf(id)),
+                .with(world.checks().policyOf(id)),
             listener);
         if (null != snapshots)
         {

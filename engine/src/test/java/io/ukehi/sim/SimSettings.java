@@ -2,7 +2,6 @@ package io.ukehi.sim;
 
 import io.ukehi.codecs.entry.SessionCommandEntryDecoder;
 import io.ukehi.fencing.FencingToken;
-import io.ukehi.internal.checks.CheckPolicy;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.raft.Configuration;
@@ -94,11 +93,6 @@ final class SimSettings
     /** Whether programs send commands with request keys, and whether named senders do. */
     final boolean hasKeys;
     final boolean hasNames;
-    /** How often a command throws on all nodes. */
-    final double failureRate;
-    private final long checkIntervalNs;
-    /** Nodes whose checks are off: a bit for each, by its id. */
-    private final int unchecked;
     final int readers;
     final boolean isReadLease;
     /** Readers that know no other way than by lease: the first ones. */
@@ -198,14 +192,6 @@ final class SimSettings
         hasLongReplies = 0 == random.nextInt(3) && hasTimeForLongReplies();
         hasKeys = 0 == random.nextInt(5);
         hasNames = 0 == random.nextInt(5);
-        failureRate = hasLastingTerms() ? random.rate(3, 0.05) : 0;
-        checkIntervalNs = random.between(heartbeatNs, 10 * electionMinNs);
-        unchecked = !hasLastingTerms() ? -1 : 0 == random.nextInt(4) ? random.nextInt() : 0;
-    }
-
-    CheckPolicy checksOf(final int id)
-    {
-        return 0 == (unchecked >> id & 1) ? CheckPolicy.every(checkIntervalNs) : CheckPolicy.OFF;
     }
 
     /** Twice the drift is what two clocks may differ by; a little more than that must do. */

@@ -40,6 +40,8 @@ final class TesterRun
         try
         {
             final StateMachineTester<StateMachine> tester = new StateMachineTester<>(application::newStateMachine);
+            // Random commands may be refused, and a node goes on after a report.
+            tester.allowReports("");
             for (int i = 1; i <= RESTARTS * COMMANDS; i++)
             {
                 tester.apply(Arrays.copyOf(buffer.byteArray(), application.encodeCommand(random, buffer, 0)));

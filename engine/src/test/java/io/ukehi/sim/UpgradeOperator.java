@@ -105,6 +105,7 @@ final class UpgradeOperator
         }
         else if (skip.find())
         {
+            member.rules.check(!member.skipped.contains(skip.group(1)), "the advised setting passes over the call", 0);
             member.skipped += "," + skip.group(1);
             restart(member, member.release);
         }

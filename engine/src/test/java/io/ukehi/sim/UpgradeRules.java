@@ -103,6 +103,7 @@ final class UpgradeRules
                 if (EntryType.CHECK_RESULT == cursor.type() || EntryType.FAILURE == cursor.type())
                 {
                     findings.add(chronicle.read(member.id, cursor));
+                    world.onFinding(member);
                 }
             }
         }
@@ -253,6 +254,9 @@ final class UpgradeRules
     void afterCycle()
     {
         observe();
+        final long resultIndex = member.replica.raft().findings().result().index();
+        check(resultIndex < log.firstIndex() || null != newestResult() && resultIndex == newestResult().index(),
+            "a member goes by no result that has left its log", resultIndex);
         check(reportedIndex == ledger.thrownIndex, "the operator hears of each exception", ledger.thrownIndex);
         if (null == departure() || hasMissedFailure() || 0 == wrongSinceNs)
         {

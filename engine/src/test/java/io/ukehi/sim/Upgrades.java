@@ -119,6 +119,15 @@ final class Upgrades
         }
     }
 
+    /** A result or a failure has come into a log. It is seldom truncated, unless its leader is cut off right now. */
+    void onFinding(final UpgradeMember member)
+    {
+        if (!isCalm && member.isLeader() && 0 == random.nextInt(20))
+        {
+            side = 1 << member.id;
+        }
+    }
+
     private void recover()
     {
         say("the faults end");

@@ -26,7 +26,7 @@ class ViolationReportTest
     @Test
     void shouldTellRuleNodesEventsAndTheCommandThatBringsItBack() throws Exception
     {
-        final Mutant mutant = mutant("a follower vouches for its own tail");
+        final Mutant mutant = mutant("a follower vouches for its own tail").huntedBy("sim.ViolationReportTest");
         final MutantHunt.Result found = hunt(mutant);
         final Class<?> simulate = new MutantLoader(mutant).loadClass(Simulate.class.getName());
 
@@ -62,6 +62,12 @@ class ViolationReportTest
         final String seed = String.valueOf(found.seeds()[0]);
         assertTrue(report.endsWith("replay: ./ukehi simulate --seed " + seed + " --mix-ups"), report);
         replay(simulate, new String[] {"--seed", seed, "--mix-ups"}, found.violation());
+    }
+
+    /** Only the main world, because a small simulation may find the same fault first and has another report. */
+    static void simulate(final long seed)
+    {
+        new World(seed, null).run(EVENTS);
     }
 
     private static Mutant mutant(final String rule)

@@ -129,7 +129,7 @@ final class Workload
         }
         else if (world.dialect().isKeyValue() && !isEnding && node.replica().checks().areAgreed())
         {
-            doomed.set(op, random.chance(settings.failureRate));
+            doomed.set(op, random.chance(world.checks().failureRate()));
         }
     }
 

@@ -25,6 +25,7 @@ public final class World
     private final Trace trace;
     private final SimRandom random;
     private final SimSettings settings;
+    private final CheckSettings checks;
     private final Dialect dialect;
     private final EventQueue queue = new EventQueue();
     private final SimNetwork network;
@@ -80,6 +81,7 @@ public final class World
         this.trace = trace;
         this.random = new SimRandom(seed);
         this.settings = new SimSettings(random.split(1));
+        this.checks = CheckSettings.of(settings, new SimRandom(seed).split(10));
         this.dialect = null == application ?
             new KvDialect(this) :
             new ApplicationDialect(application, seed);
@@ -349,6 +351,11 @@ public final class World
     SimSettings settings()
     {
         return settings;
+    }
+
+    CheckSettings checks()
+    {
+        return checks;
     }
 
     boolean hasLongReplies()
