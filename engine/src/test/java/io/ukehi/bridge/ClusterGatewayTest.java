@@ -93,6 +93,23 @@ class ClusterGatewayTest
     }
 
     @Test
+    @Tag("long")
+    void shouldServeOnWhenOperatorPassesOverMessage()
+    {
+        startAlone(context -> context);
+        final Client client = cluster.connect(cluster.toGateway());
+        echo(client, "echo before");
+        client.send("terminate");
+        cluster.await(cluster.nodes[1]::isStopped);
+        final String entry = cluster.nodes[1].failure().getMessage().replaceAll(".*skip.entry=(\\S+).*", "$1");
+        cluster.nodes[1].close();
+
+        cluster.start(1, context -> context.skipEntry(entry));
+        cluster.await(() -> client.received.size() > 1);
+        echo(cluster.connect(cluster.toGateway()), "echo after");
+    }
+
+    @Test
     void shouldThrowToTheServiceAndStillDeliverItsOwnMessagesAtTheLimitOfTimers()
     {
         cluster = new BridgedCluster(directory, 1);
