@@ -27,8 +27,9 @@ roll()
     for id in "${@:2}"; do
         deploy "$1" "$id"
         await_open "$id"
+        await 15 is_healthy || { bad "$(cat status.txt)"; exit; }
     done
-    if await 15 is_healthy; then good "the build $1 runs on ${*:2}"; else bad "$(cat status.txt)"; fi
+    good "the build $1 runs on ${*:2}"
 }
 
 # buy KEY SEAT COUPON
