@@ -21,6 +21,18 @@ class FailuresTest extends ThreeMembers
     }
 
     @Test
+    void shouldAdviseNoSkipWhenTheLogRecordsOtherCallsOfTheEntry()
+    {
+        all.forEach(member -> member.intervalNs = 0);
+        begin(() -> new Build().bug("timer 1"));
+        send("timers");
+        three.start(new Build().bug("timer 2").stopping());
+        run(1000);
+
+        three.assertStopped("A majority has applied this entry");
+    }
+
+    @Test
     void shouldFailACommandAloneAndKeepItFailedWithACorrectedBuild()
     {
         begin(FailuresTest::faulty);

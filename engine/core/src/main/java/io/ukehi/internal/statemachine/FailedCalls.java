@@ -85,7 +85,9 @@ public final class FailedCalls
     /** What an operator can do after the present call has thrown, and could not be undone. */
     String remedy()
     {
-        return findings.result().index() > index ?
+        // A recorded failure decides about all calls of its entry, and shows that a majority has passed those before.
+        return findings.result().index() > index || null != findings.nextFailure() &&
+            findings.nextFailure().failure().index() >= index ?
             "A majority has applied this entry, so this build or this machine is at fault. Start the member with the " +
             "earlier build, or correct the state machine" :
             "Correct the state machine, then start the member again. If the call throws on all members, you can pass " +
