@@ -119,7 +119,8 @@ class ArchitectureTest
         "internal.transport,    'statemachine internal.aeron internal.connection internal.raft " +
             "internal.statemachine internal.thread internal.timing codecs', 'agrona aeron'",
         "internal.service,      'raft statemachine internal.connection internal.raft internal.consensus " +
-            "internal.statemachine internal.replica internal.transport internal.timing codecs.client', 'agrona'",
+            "internal.statemachine internal.checks internal.replica internal.transport internal.timing " +
+            "codecs.client', 'agrona'",
         "internal.http,         'metrics codecs.client internal.tcp internal.timing', 'httpserver'",
         "metrics,               '', ''",
         "node,                  'fencing log metrics raft statemachine client internal codecs', 'agrona aeron'",

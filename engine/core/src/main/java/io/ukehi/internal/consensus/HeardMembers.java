@@ -1,32 +1,39 @@
 package io.ukehi.internal.consensus;
 
 import io.ukehi.internal.raft.ClusterVersion;
+import java.util.function.LongSupplier;
 
 /** The present members, this node included, as their introductions describe them. */
 final class HeardMembers implements ClusterVersion.Members
 {
-    private final RaftState state;
+    private final int nodeId;
+    private final Membership membership;
+    private final Peers peers;
+    private final LongSupplier nowNs;
 
-    HeardMembers(final RaftState state)
+    HeardMembers(final int nodeId, final Membership membership, final Peers peers, final LongSupplier nowNs)
     {
-        this.state = state;
+        this.nodeId = nodeId;
+        this.membership = membership;
+        this.peers = peers;
+        this.nowNs = nowNs;
     }
 
     @Override
     public int[] ids()
     {
-        return state.membership.current().members();
+        return membership.current().members();
     }
 
     @Override
     public int protocolOf(final int id)
     {
-        return id == state.nodeId ? ClusterVersion.PRESENT : state.peers.of(id).protocol;
+        return id == nodeId ? ClusterVersion.PRESENT : peers.of(id).protocol;
     }
 
     @Override
     public boolean isPresent(final int id)
     {
-        return id == state.nodeId || state.peers.isAsIntroduced(state.peers.of(id), state.nowNs());
+        return id == nodeId || peers.isAsIntroduced(peers.of(id), nowNs.getAsLong());
     }
 }

@@ -44,8 +44,8 @@ final class RaftState
     final ListeningClock listening;
     final RoundTrips roundTrips;
     final Peers peers;
-    final HeardMembers heard = new HeardMembers(this);
-    final ClusterVersion clusterVersion = new ClusterVersion(heard);
+    final HeardMembers heard;
+    final ClusterVersion clusterVersion;
     final ClusterLimits clusterLimits;
     final DiskWatch disk;
     final Findings findings = new Findings();
@@ -96,6 +96,8 @@ final class RaftState
             config.nodeId, config.logId, config.configuration, config.configurationIndex);
         this.roundTrips = new RoundTrips(membership, 2 * config.electionTimeoutMinNs);
         this.peers = new Peers(membership, config.introductionIntervalNs);
+        this.heard = new HeardMembers(nodeId, membership, peers, this::nowNs);
+        this.clusterVersion = new ClusterVersion(heard);
         this.clusterLimits = new ClusterLimits(config, membership, peers, clusterVersion);
         this.disk = new DiskWatch(config, log);
         this.log = log;
