@@ -12,5 +12,7 @@ public enum Callback
     /** {@link StateMachine#onSessionClosed(long, long, SessionEnd)}. */
     SESSION_CLOSED,
     /** {@link StateMachine#onNewTerm}. */
-    NEW_TERM
+    NEW_TERM,
+    /** {@link StateMachine#onRulesVersionRaised}. */
+    RULES_VERSION_RAISED
 }

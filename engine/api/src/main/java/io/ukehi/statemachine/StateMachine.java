@@ -134,7 +134,7 @@ public interface StateMachine
     /**
      * Called after {@link #onRulesVersion} at the entry that raises the version, and never for a snapshot. So this
      * method may change the state and use the {@link Services}, for example to begin a migration. The entry may pass
-     * over several versions. An exception stops the node.
+     * over several versions. An exception has the same effect as one in {@link #onCommand}.
      *
      * @param header the header of the entry, with the new version. It is reused, and valid only during the call.
      */
@@ -329,11 +329,11 @@ public interface StateMachine
 
     /**
      * Called in place of a callback that has failed on a majority, or that an operator has passed over. The event has
-     * still happened: the timer is no longer pending, or the session has begun or ended. This method may change the
-     * state, and use the {@link Services}. An exception stops the node.
+     * still happened: the timer is no longer pending, the session has begun or ended, or the version has risen. This
+     * method may change the state, and use the {@link Services}. An exception stops the node.
      *
      * @param header the header of the entry. It is reused, and valid only during the call.
-     * @param id     the index of the command, the id of the timer or the session, or the term.
+     * @param id     the index of the command, the id of the timer or the session, the term, or the version.
      */
     default void onSkipped(final CommandHeader header, final Callback callback, final long id)
     {

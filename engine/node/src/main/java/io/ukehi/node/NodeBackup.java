@@ -112,14 +112,15 @@ record NodeBackup(NodeContext context, NodeParts parts)
     {
         final long index = asked > 0 ?
             asked : Math.max(replica.appliedIndex(), replica.raft().leaderCommitIndex());
+        if (replica.checks().isDisputedByCheck())
+        {
+            // A snapshot for which the backup has asked would keep the earlier build from correcting this state.
+            replica.onSnapshotNeedless();
+            return new Found(null, index, false, false, true);
+        }
         if (replica.snapshotIndex() >= index && index > 0)
         {
             return new Found(replica.holdSnapshot(), index, false, true, false);
-        }
-        if (replica.checks().isDisputedByCheck())
-        {
-            // The snapshot would also keep the earlier build from correcting this state.
-            return new Found(null, index, false, false, true);
         }
         replica.onSnapshotNeeded();
         final boolean isTaken = replica.snapshotTakenBytes() >= 0;

@@ -14,6 +14,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 final class Build extends TableMachine
 {
     static final int TIMERS = 5;
+    static final long TOPIC = 1;
 
     private final BufferTable orders = table(1);
     private final BufferTable fees = table(7);
@@ -21,6 +22,7 @@ final class Build extends TableMachine
     private String words = "ok";
     private String bug = "none";
     private boolean failsAlone = true;
+    private boolean isPublishing;
     private int version;
 
     Build fee(final String value)
@@ -39,6 +41,13 @@ final class Build extends TableMachine
     Build bug(final String pattern)
     {
         bug = pattern;
+        return this;
+    }
+
+    /** The build publishes each order with its fee. */
+    Build publishing()
+    {
+        isPublishing = true;
         return this;
     }
 
@@ -99,6 +108,11 @@ final class Build extends TableMachine
         if (order.startsWith("pay"))
         {
             fees.put(key, 0, key.capacity(), new UnsafeBuffer(fee.getBytes(US_ASCII)), 0, fee.length());
+        }
+        if (isPublishing)
+        {
+            final DirectBuffer message = new UnsafeBuffer((order + " costs " + fee).getBytes(US_ASCII));
+            services().publish(TOPIC, message, 0, message.capacity());
         }
         if ("error".equals(order))
         {

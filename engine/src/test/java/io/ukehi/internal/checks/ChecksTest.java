@@ -1,6 +1,7 @@
 package io.ukehi.internal.checks;
 
 import io.ukehi.codecs.client.Consistency;
+import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.StateMachine;
@@ -107,6 +108,77 @@ class ChecksTest extends ThreeMembers
     }
 
     @Test
+    void shouldSendNoMessageWhenItDiffersWhileCatchingUp()
+    {
+        begin(() -> new Build().publishing());
+        three.stop();
+        offer("pay");
+        load(3000, 1);
+        three.start(new Build().publishing().fee("2"));
+        final StringBuilder wrong = three.subscribe(SourceKind.PUSH);
+        run(3000);
+        three.assertStopped("table 7");
+        assertEquals(0, wrong.length());
+
+        three.start(new Build().publishing());
+        final StringBuilder right = three.subscribe(SourceKind.PUSH);
+        run(3000);
+        assertContains(right, "pay costs 1", "order 2999 costs 1");
+    }
+
+    @Test
+    void shouldWarnOfTheMessagesThatAWrongMemberHasSent()
+    {
+        begin(new Build().publishing(), new Build().publishing(), new Build().publishing().fee("2"));
+        three.subscribe(SourceKind.PUSH);
+        final long index = send("pay");
+
+        three.assertStopped("Its subscribers may have got wrong messages or commands for entries " + (index - 1));
+    }
+
+    @Test
+    void shouldEndADisputeAtOnceWhenANewLeaderFindsAMajority()
+    {
+        begin(plain(new Build(), 5 * MS), plain(new Build(), 5 * MS), plain(new Build().fee("2"), 5 * MS));
+        run(10_000);
+        final long index = offer("pay");
+        while (one.replica.log().lastIndex() == index)
+        {
+            run(1);
+        }
+        one.replica.raft().transferLeadership(2);
+        run(1000);
+
+        assertEquals("1 orders", one.query());
+        three.assertStopped("the state machine's digest");
+    }
+
+    @Test
+    void shouldKeepTheLeaderWhenADigestTakesLongerThanAnElectionTimeout()
+    {
+        begin(() -> plain(new Build(), 500 * MS));
+        final long term = one.replica.raft().term();
+        doDigestsStall = true;
+        final long index = offer("pay");
+        run(10);
+        all.forEach(member -> member.replica.verify());
+        run(3000);
+
+        assertEquals(term, leader().replica.raft().term());
+        assertTrue(one.replica.checks().verifiedIndex() > index);
+    }
+
+    @Test
+    void shouldElectALeaderOnlyOnceWhenTheFirstDigestIsSlow()
+    {
+        doDigestsStall = true;
+        restartAll(() -> plain(new Build(), 500 * MS));
+        run(5000);
+
+        assertEquals(1, leader().replica.raft().term());
+    }
+
+    @Test
     void shouldStopOnlyTheLeaderAndNameTheCommandWhenTheLeaderIsWrong()
     {
         begin(new Build().fee("2"), new Build(), new Build());
@@ -206,6 +278,21 @@ class ChecksTest extends ThreeMembers
         one.replica.onSnapshotNeeded();
         run(100);
         assertEquals(index, one.store.newest().index());
+    }
+
+    @Test
+    void shouldFinishNoDisputedSnapshotForABackupThatWasRefused()
+    {
+        begin(new Build(), new Build().fee("2"), new Build().fee("3"));
+        offer("pay");
+        run(10);
+        one.replica.takeSnapshot();
+        run(500);
+        assertTrue(one.replica.checks().isDisputedByCheck());
+        one.replica.onSnapshotNeedless();
+        run(3000);
+
+        assertNull(one.store.newest());
     }
 
     @Test

@@ -1,9 +1,13 @@
 package io.ukehi.internal.checks;
 
+import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Failure;
 import io.ukehi.internal.replica.SessionGate;
 import io.ukehi.internal.statemachine.SkippedCall;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.ForwardingStateMachine;
+import io.ukehi.statemachine.StateMachine;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -114,6 +118,73 @@ class FailuresTest extends ThreeMembers
         three.start(new Build());
         run(1000);
         assertAllHave(0);
+    }
+
+    @Test
+    void shouldWarnThatASubscriberHasGotACommandThatHasFailedOnAMajority()
+    {
+        begin(faulty(), faulty(), new Build());
+        final StringBuilder commands = three.subscribe(SourceKind.LOG);
+        final long index = send("pay");
+
+        assertContains(commands, "pay");
+        three.assertStopped("Its subscribers may have got wrong messages or commands for entries " + index);
+    }
+
+    @Test
+    void shouldSendNoMessageOfAnEntryWhoseFailureIsUndecided()
+    {
+        begin(new Build().publishing().bug("timer 1"), new Build().publishing(), new Build().publishing());
+        final StringBuilder messages = one.subscribe(SourceKind.PUSH);
+        send("timers");
+
+        one.assertStopped("a majority has applied it");
+        assertContains(messages, "timers costs");
+        assertFalse(messages.toString().contains("timer 2"));
+    }
+
+    @Test
+    void shouldAdviseToReplaceAMemberWhoseSnapshotHasAFailedCommand()
+    {
+        begin(new Build(), faulty().stopping(), faulty().stopping());
+        send("pay");
+        one.replica.takeSnapshot();
+        run(3000);
+        for (final Member member : List.of(two, three))
+        {
+            member.skip = member.advised("ukehi.skip.entry");
+            member.start(faulty().stopping());
+        }
+        run(2000);
+
+        one.assertStopped("has failed on a majority", "replace the member");
+    }
+
+    @Test
+    void shouldPassOverAMigrationThatThrows()
+    {
+        begin(Build::new);
+        send("order");
+        restartAll(FailuresTest::badlyMigrating);
+        final String value = all.stream().filter(member -> null != member.failure).findFirst().orElseThrow()
+            .advised("ukehi.skip.entry");
+        all.forEach(member -> member.skip = value);
+        restartAll(FailuresTest::badlyMigrating);
+        send("later order");
+
+        assertAllHave(3);
+    }
+
+    private static StateMachine badlyMigrating()
+    {
+        return new ForwardingStateMachine(new Build().filling(1).stopping())
+        {
+            @Override
+            public void onRulesVersionRaised(final CommandHeader header)
+            {
+                throw new NullPointerException("migration");
+            }
+        };
     }
 
     @Test

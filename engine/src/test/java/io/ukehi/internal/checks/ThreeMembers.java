@@ -2,6 +2,7 @@ package io.ukehi.internal.checks;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.QueryCode;
+import io.ukehi.codecs.client.SourceKind;
 import io.ukehi.codecs.entry.CommandEntryDecoder;
 import io.ukehi.internal.consensus.RaftConfig;
 import io.ukehi.internal.log.LogConfig;
@@ -56,6 +57,8 @@ abstract class ThreeMembers
     long nowNs;
     /** What the members' clock for digests shows. */
     long workNs;
+    /** Whether a member does nothing else for as long as its digests take. */
+    boolean doDigestsStall;
     private long runCount;
 
     final class Member implements ReplicaListener, PeerLink
@@ -72,6 +75,8 @@ abstract class ThreeMembers
         boolean hasTakenPart;
         SnapshotStore store;
 
+        private Subscriber subscriber;
+        private long stalledUntilNs;
         private final ArrayDeque<byte[]> inbox = new ArrayDeque<>();
         private SimDisk disk = new SimDisk();
         private SegmentedLog log;
@@ -124,11 +129,20 @@ abstract class ThreeMembers
             {
                 replica.stop();
                 replica = null;
+                subscriber = null;
             }
+        }
+
+        /** Returns all that a new subscriber gets until the member stops. */
+        StringBuilder subscribe(final SourceKind kind)
+        {
+            subscriber = new Subscriber(replica, kind);
+            return subscriber.text;
         }
 
         private void cycle()
         {
+            final long beginNs = workNs;
             try
             {
                 replica.onCycle(nowNs, nowNs);
@@ -141,6 +155,11 @@ abstract class ThreeMembers
                     all.stream().filter(other -> this != other).forEach(other -> replica.raft().introduce(other.id));
                 }
                 replica.doWork();
+                if (null != subscriber)
+                {
+                    subscriber.streams.doWork(nowNs);
+                }
+                stalledUntilNs = doDigestsStall ? nowNs + workNs - beginNs : 0;
                 log.flusher().doWork();
                 store.worker().doWork();
             }
@@ -284,7 +303,8 @@ abstract class ThreeMembers
         for (int i = 0; i < ms; i++)
         {
             nowNs += MS;
-            all.stream().filter(member -> null != member.replica).forEach(Member::cycle);
+            all.stream().filter(member -> null != member.replica && nowNs >= member.stalledUntilNs)
+                .forEach(Member::cycle);
         }
     }
 

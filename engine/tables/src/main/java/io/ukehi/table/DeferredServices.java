@@ -299,8 +299,8 @@ final class DeferredServices implements Services
             if (!isAsTold)
             {
                 throw new IllegalStateException("the engine knows another state of the timer, session or topic " + id +
-                    " than the TableMachine: a state machine that wraps it must pass on every callback, and must not " +
-                    "use the services itself");
+                    " than the TableMachine: a state machine that wraps it must pass on every callback, also " +
+                    "onSkipped, as ForwardingStateMachine does, and must not use the services itself");
             }
         }
         forget();

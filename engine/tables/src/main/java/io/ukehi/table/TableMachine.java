@@ -347,7 +347,7 @@ public abstract class TableMachine implements StateMachine
         {
             fills.beginIfDue(header);
         }
-        if (Callback.COMMAND != callback)
+        if (Callback.COMMAND != callback && Callback.RULES_VERSION_RAISED != callback)
         {
             record(Event.valueOf(callback.name()), id, header);
             tables.access.changing(false);
@@ -395,6 +395,7 @@ public abstract class TableMachine implements StateMachine
     @Override
     public final void onRulesVersionRaised(final CommandHeader header)
     {
+        isFillStep = false;
         fills.beginIfDue(header);
     }
 

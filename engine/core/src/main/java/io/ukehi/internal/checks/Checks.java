@@ -107,6 +107,11 @@ public final class Checks implements EntryWatcher
 
     public void onCycle(final long newNowNs, final boolean isInReplay)
     {
+        if (isReplaying && !isInReplay)
+        {
+            // A slow digest does no harm now. Later only the leader would take it, and lose its leadership.
+            digester.hasDigest();
+        }
         nowNs = newNowNs;
         isReplaying = isInReplay;
     }
@@ -214,6 +219,8 @@ public final class Checks implements EntryWatcher
         compareWithNewest();
         if (!isReplaying && areAgreed())
         {
+            // A new leader records no result for an earlier leader's check, so a dispute asks for another one.
+            reports.want(comparison.disputedIndex > comparison.verifiedIndex ? comparison.disputedIndex : 0);
             workCount += failures.isContradicted() ? 0 : reports.doWork(nowNs);
             workCount += recorder.doWork(nowNs);
         }
@@ -306,6 +313,24 @@ public final class Checks implements EntryWatcher
     public boolean isReadable()
     {
         return !applier.isPaused() && !isWrong() && !isVerifying();
+    }
+
+    /** Whether the member is about to stop, or has to hear from a majority whether its last entry counts as it is. */
+    public boolean isInQuestion()
+    {
+        return isWrong() || applier.failedCalls().isUndecided();
+    }
+
+    /** A subscriber has got messages or commands. The operator must hear of that if this member turns out wrong. */
+    public void onStreamed()
+    {
+        comparison.streamedToIndex = applier.appliedIndex();
+    }
+
+    /** A snapshot of this member's state at an index is about to be durable. */
+    public void onSnapshot(final long index)
+    {
+        failures.snapshotIndex = index;
     }
 
     /** Whether members have different states, by checks or by snapshots, and no majority has one of them. */

@@ -40,6 +40,8 @@ final class Comparison
     long settledIndex;
     /** The last entry that this member had applied while it led. */
     long ledToIndex;
+    /** The last entry that this member had applied when it sent something to a subscriber. */
+    long streamedToIndex;
     /** The first check at which a voter had another state. It is a dispute while it is above the verified one. */
     long disputedIndex;
     long stateDifferences;
@@ -234,7 +236,7 @@ final class Comparison
         final String text = describe(difference.otherId, entries, difference.parts);
         if (isWrong())
         {
-            throw stop(text + ofReplies(entries.from()), entries.from(), null);
+            throw stop(text + ofClients(entries.from()), entries.from(), null);
         }
         difference = null;
         listener.onStatesDiffer(text + ". " + CAUSES + (verifiedIndex >= entries.to() ?
@@ -243,11 +245,13 @@ final class Comparison
             "no snapshot unasked. Start all members with the same, deterministic build"));
     }
 
-    /** A warning if this member has led since an entry that it has applied otherwise than the majority. */
-    String ofReplies(final long fromIndex)
+    /** A warning if this member has served clients since an entry that it has applied otherwise than the majority. */
+    String ofClients(final long fromIndex)
     {
-        return ledToIndex < fromIndex ? "" : ". It was the leader, so the replies that clients got for entries " +
-            fromIndex + " to " + ledToIndex + " may be wrong";
+        final String replies = ledToIndex < fromIndex ? "" : ". It was the leader, so the replies that clients got " +
+            "for entries " + fromIndex + " to " + ledToIndex + " may be wrong";
+        return streamedToIndex < fromIndex ? replies : replies + ". Its subscribers may have got wrong messages or " +
+            "commands for entries " + fromIndex + " to " + streamedToIndex + ", so check their read models";
     }
 
     /** The exception for a departure from what the log records, which has begun at an index or later. */

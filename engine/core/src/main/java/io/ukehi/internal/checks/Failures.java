@@ -35,6 +35,8 @@ final class Failures
 
     /** Entries with failed calls since the replay. */
     long count;
+    /** The newest snapshot that this member has taken since its start. */
+    long snapshotIndex;
     /** A snapshot contains the failures up to this index. */
     private long loadedIndex;
     /** The last entry whose failure was in the log before this member began to apply it. */
@@ -186,9 +188,10 @@ final class Failures
             if (index != announcedIndex)
             {
                 throw new DifferentStateException("entry " + index + " has failed on a majority, but member " +
-                    memberId + " had applied it already, so its state differs" + comparison.ofReplies(index) +
-                    ". The member stops. Start it again: its log now records the failure, so it skips the same calls " +
-                    "as the others", null);
+                    memberId + " had applied it already, so its state differs" + comparison.ofClients(index) +
+                    ". The member stops. " + (snapshotIndex >= index ?
+                    "Its snapshot contains the entry too, so no replay can correct that: replace the member" :
+                    "Start it again: its log now records the failure, so it skips the same calls as the others"), null);
             }
             depart(index, "other calls of the state machine have failed on a majority than here");
         }

@@ -17,6 +17,8 @@ final class Appender
     private final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
     /** Whether the first entry of the term is not in the log yet. */
     boolean isNoOpDue;
+    /** The last check that this node has appended. */
+    long checkIndex;
     /** Token of an entry for which the log had no room. The next entry gets it. */
     private long unusedToken = FencingToken.NONE;
 
@@ -73,6 +75,7 @@ final class Appender
         if (index > 0)
         {
             state.findings.onEntry(type, index, payload, offset, length);
+            checkIndex = EntryType.CHECK == type ? index : checkIndex;
         }
         return index;
     }

@@ -143,11 +143,13 @@ final class Leadership implements LeaderRole
         {
             if (state.log.termAt(index) == state.term())
             {
+                final boolean hasCheck = state.commitIndex() < appender.checkIndex && appender.checkIndex <= index;
                 state.commitTo(index);
-                if (!hasCommitted || state.listening.isOftenLate())
+                if (!hasCommitted || hasCheck || state.listening.isOftenLate())
                 {
-                    // The next command may take long to apply, as on the last leader or on this one before. Members
-                    // that know of the commit apply it at the same time, so none stands against this leader meanwhile.
+                    // The digest of a check may take long, and so may the next command, as on the last leader or on
+                    // this one before. Members that know of the commit apply it at the same time, so none stands
+                    // against this leader meanwhile.
                     hasCommitted = true;
                     replicators.tellCommitIndex(mayRest());
                     state.events.onCommitTold();

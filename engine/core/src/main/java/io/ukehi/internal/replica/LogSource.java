@@ -120,7 +120,7 @@ public final class LogSource implements StreamSource
             return false;
         }
         final boolean isFree = reader.isLive || reader.share > 0;
-        if (!subscription.hasCredit() || !isFree && !rate.isOpen(subscription, nowNs))
+        if (!subscription.hasCredit() || replica.checks().isWrong() || !isFree && !rate.isOpen(subscription, nowNs))
         {
             return false;
         }
@@ -138,6 +138,7 @@ public final class LogSource implements StreamSource
         {
             reader.share -= reader.cursor.count();
         }
+        replica.checks().onStreamed();
         final boolean isSent = send(subscription, reader.cursor, from + reader.cursor.count());
         reader.isLive &= isSent && subscription.position() > applied;
         return isSent;

@@ -112,7 +112,7 @@ public final class PushSource implements StreamSource
     public boolean poll(final StreamSubscription subscription, final long nowNs)
     {
         final Wanted wanted = (Wanted)subscription.state;
-        if (!EndCheck.hasState(replica) || !subscription.hasCredit())
+        if (!EndCheck.hasState(replica) || !subscription.hasCredit() || !areMessagesSound(wanted))
         {
             return false;
         }
@@ -168,6 +168,15 @@ public final class PushSource implements StreamSource
             return false;
         }
         return send(subscription, wanted, nowNs);
+    }
+
+    /**
+     * Messages have numbers, so a client that has got a wrong one never asks for the right one. A paced reader holds
+     * entries back, so the member could not reach the result for which that reader would wait.
+     */
+    private boolean areMessagesSound(final Wanted wanted)
+    {
+        return !replica.checks().isInQuestion() && (0 != wanted.pacedTerm || !replica.checks().isVerifying());
     }
 
     /** 0 if this member does not lead. */
@@ -247,6 +256,7 @@ public final class PushSource implements StreamSource
         }
         if (length > 0)
         {
+            replica.checks().onStreamed();
             if (subscription.sendOrKeep(reader.number(), records, 0, length))
             {
                 wanted.sentProgress = wanted.progress;

@@ -420,6 +420,12 @@ public final class Replica
         snapshots.isNeeded = true;
     }
 
+    /** Nobody waits for a snapshot any more. So one that is being taken is finished only after a check. */
+    public void onSnapshotNeedless()
+    {
+        snapshots.withdrawRequests();
+    }
+
     /** Keeps the newest snapshot until the caller closes it; null if there is none. */
     public SnapshotHold holdSnapshot()
     {

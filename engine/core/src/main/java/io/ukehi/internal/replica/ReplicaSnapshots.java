@@ -192,6 +192,13 @@ final class ReplicaSnapshots
         return isOffered;
     }
 
+    /** Takes back all requests. A snapshot that is being taken then waits for its check like any other. */
+    void withdrawRequests()
+    {
+        schedule.isRequested = false;
+        isNeeded = false;
+    }
+
     /** Reads the newest snapshot for a subscriber; null if there is none, or no reader is free. */
     StateRecords read()
     {
@@ -390,6 +397,7 @@ final class ReplicaSnapshots
         {
             return 0;
         }
+        checks.onSnapshot(manifest.index());
         output.finish(manifest::withContent);
         manifest = null;
         return 1;

@@ -155,7 +155,9 @@ final class StateLoad
         if (0 != loaded.stateDigest() && loaded.stateDigest() != applier.stateDigest())
         {
             throw new SnapshotException("the snapshot at index " + loaded.index() + " has digest " +
-                loaded.stateDigest() + ", but the state that was loaded from it has digest " + applier.stateDigest());
+                loaded.stateDigest() + ", but the state that was loaded from it has digest " + applier.stateDigest() +
+                ". If another build has written it, start that build, or replace the member. Otherwise correct the " +
+                "state machine's snapshots or its digest");
         }
         return loaded;
     }

@@ -3,6 +3,7 @@ package io.ukehi.internal.statemachine;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryCursor;
 import io.ukehi.internal.raft.EntryType;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.UnknownRulesException;
 
 /** Tells the state machine and its timers what the members have agreed on, from the same entry on everywhere. */
@@ -60,11 +61,8 @@ public final class AppliedLimits
         applyLimits(agreed);
         if (isRaised)
         {
-            state.calls.onChange();
-            state.header.from(0, 0, null);
-            state.services.open();
-            state.run("onRulesVersionRaised", () -> state.stateMachine.onRulesVersionRaised(state.header));
-            state.services.close();
+            state.change("onRulesVersionRaised", Callback.RULES_VERSION_RAISED, agreed.rulesVersion(),
+                () -> state.stateMachine.onRulesVersionRaised(state.header));
         }
     }
 

@@ -109,6 +109,12 @@ public final class FailedCalls
         return failure;
     }
 
+    /** Whether a call has failed in the last entry, and no majority has decided yet. */
+    public boolean isUndecided()
+    {
+        return null != failure;
+    }
+
     /** The first exception of these calls; null if all were skipped. */
     public StateMachineException thrown()
     {
