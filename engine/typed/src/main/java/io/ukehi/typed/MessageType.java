@@ -19,7 +19,7 @@ public final class MessageType<M>
     final int number;
     final FirstVersion since;
     final Place place;
-    /** Whether the type's own codec takes any bytes of the right length, and so also a numbered message. */
+    /** Whether the type's codec may take a numbered message for one of its own. Nothing is known of a user's codec. */
     final boolean acceptsAnyBytes;
     Codec<M> codec;
     private final TypedMachine<?, ?, ?> machine;
@@ -29,7 +29,7 @@ public final class MessageType<M>
         this.number = number;
         this.machine = machine;
         this.place = new Place(machine.encoder, "a message of type " + number, "a message");
-        this.acceptsAnyBytes =
+        this.acceptsAnyBytes = codec.getClass().getPackage() != Codec.class.getPackage() ||
             Stream.of(UUID.class, Double.class, double.class).anyMatch(type -> codec.equals(Codec.of(type)));
         this.codec = codec;
         this.since = since;

@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 
 import static io.ukehi.typed.Failures.assertFails;
@@ -113,6 +115,36 @@ class MessageTypesTest
             protected Long apply(final Long topic, final Context context)
             {
                 return super.apply(topic, context) + context.publish(topic, rates, 1.0);
+            }
+        }.numbered());
+        assertFails(() -> tester.apply(2L), "types 2 and 3");
+    }
+
+    @Test
+    void shouldObjectWhenATypeWithItsOwnCodecMeetsANumberedMessage()
+    {
+        final TypedTester<Long, Long, Long> tester = TypedTester.of(() -> new Two()
+        {
+            final MessageType<Byte> flags = messages(3, new Codec<Byte>()
+            {
+                @Override
+                public int encode(final Byte value, final MutableDirectBuffer buffer, final int at, final int version)
+                {
+                    buffer.putByte(at, value);
+                    return 1;
+                }
+
+                @Override
+                public Byte decode(final DirectBuffer buffer, final int at, final int length, final int version)
+                {
+                    return buffer.getByte(at);
+                }
+            });
+
+            @Override
+            protected Long apply(final Long topic, final Context context)
+            {
+                return super.apply(topic, context) + context.publish(topic, flags, (byte)1);
             }
         }.numbered());
         assertFails(() -> tester.apply(2L), "types 2 and 3");
