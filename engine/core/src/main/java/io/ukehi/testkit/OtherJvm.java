@@ -72,6 +72,8 @@ final class OtherJvm
         final List<String> command = new ArrayList<>(List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + options,
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1"));
+        // Without this option the JVM refuses classes that use preview features. It changes nothing for others.
+        command.add("--enable-preview");
         command.addAll(ENVIRONMENTS.get(run % ENVIRONMENTS.size()));
         command.addAll(List.of(OtherJvm.class.getName(), directory.toString(), type.getName(), "" + run));
         final Path output = directory.resolve("output");
