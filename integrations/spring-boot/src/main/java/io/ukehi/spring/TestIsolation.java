@@ -1,5 +1,6 @@
 package io.ukehi.spring;
 
+import io.ukehi.node.DriverMode;
 import io.ukehi.node.NodeContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,14 +29,15 @@ final class TestIsolation implements DisposableBean
 
     private Path directory;
 
-    /** Changes the settings, unless the test arranges its own data or a cluster of several members. */
-    void applyTo(final Map<String, String> settings, final Environment environment)
+    /** The settings of the test's node. They stay as given if the test arranges its own data or several members. */
+    NodeContext contextOf(final Environment environment)
     {
+        final Map<String, String> settings = EnvironmentSettings.of(environment);
         final Map<String, String> ofTest = EnvironmentSettings.of(environment, SOURCES_OF_TEST::contains);
         if (!environment.getProperty(SWITCH, Boolean.class, true) || ofTest.containsKey(DATA_DIR) ||
             ofTest.getOrDefault(MEMBERS, "").split("=").length > 2)
         {
-            return;
+            return NodeContext.from(settings);
         }
         try
         {
@@ -51,15 +53,24 @@ final class TestIsolation implements DisposableBean
         settings.putAll(Map.of(
             MEMBER_ID, id, MEMBERS, NodeContext.membersOnFreePorts(1).replaceFirst("1=", id + "="),
             DATA_DIR, directory.toString(), "ukehi.http.endpoint", "off", "ukehi.joining", "false"));
-        settings.remove("ukehi.listen.host");
-        settings.remove("ukehi.http.token");
-        if (!"EXTERNAL".equalsIgnoreCase(settings.get("ukehi.driver.mode")))
-        {
-            settings.remove("ukehi.aeron.dir");
-        }
         settings.putAll(ofTest);
+        // The context also reads system properties and variables by itself, so values are removed from it.
+        final NodeContext context = NodeContext.from(settings);
+        if (!ofTest.containsKey("ukehi.listen.host"))
+        {
+            context.listenHost(null);
+        }
+        if (!ofTest.containsKey("ukehi.http.token"))
+        {
+            context.httpToken(null);
+        }
+        if (DriverMode.EXTERNAL != context.driverMode() && !ofTest.containsKey("ukehi.aeron.dir"))
+        {
+            context.aeronDirectoryName(null);
+        }
         System.getLogger(TestIsolation.class.getPackageName()).log(System.Logger.Level.INFO, "the node of this test " +
             "runs alone in " + directory + ". To use the configured members and data, set " + SWITCH + "=false");
+        return context;
     }
 
     @Override

@@ -55,9 +55,10 @@ public final class UkehiAutoConfiguration
         final ObjectProvider<NodeContextCustomizer> customizers,
         final ObjectProvider<TestIsolation> isolation)
     {
-        final Map<String, String> settings = EnvironmentSettings.of(environment);
-        isolation.ifAvailable(ofTest -> ofTest.applyTo(settings, environment));
-        final NodeContext context = NodeContext.from(settings).stateMachine(withoutProxy(machine));
+        final TestIsolation ofTest = isolation.getIfAvailable();
+        final NodeContext context =
+            null == ofTest ? NodeContext.from(EnvironmentSettings.of(environment)) : ofTest.contextOf(environment);
+        context.stateMachine(withoutProxy(machine));
         listeners.orderedStream().forEach(context::listener);
         customizers.orderedStream().forEach(customizer -> customizer.customize(context));
         return UkehiNode.launch(context);

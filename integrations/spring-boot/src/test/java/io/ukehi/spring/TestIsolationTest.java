@@ -147,6 +147,24 @@ class TestIsolationTest
     }
 
     @Test
+    void shouldIgnoreTheSystemPropertiesOfARealMember()
+    {
+        final Map<String, String> properties = Map.of(
+            "ukehi.aeron.dir", directory.resolve("driver").toString(),
+            "ukehi.http.token", "@" + directory.resolve("missing"));
+        properties.forEach(System::setProperty);
+        try
+        {
+            assertTrue(isNameNew(Plain.class));
+            assertTrue(isNameNew(WithId.class));
+        }
+        finally
+        {
+            properties.keySet().forEach(System::clearProperty);
+        }
+    }
+
+    @Test
     void shouldKeepTheDataThatATestAsksFor()
     {
         assertEquals(directory.resolve("own"), dataOf(open(WithOwnData.class)));
