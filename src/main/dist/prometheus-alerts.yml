@@ -23,13 +23,15 @@ groups:
           summary: "No member of cluster {{ $labels.identity }} in {{ $labels.job }} knows a leader: commands wait"
           runbook: monitoring.md#alerts
       - alert: UkehiMemberDown
+        # A member that stops at each start answers some scrapes, and a program outlives its embedded member.
         expr: >-
           up{job="ukehi"} == 0 or up{app="ukehi"} == 0
-          or up == 0 and on (job, instance) last_over_time(ukehi_term[1d])
+          or (up == 0 or changes(up[5m]) > 4) and on (job, instance) last_over_time(ukehi_term[1d])
+          or ukehi_role{role="stopped"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} does not answer, or has stopped"
           runbook: monitoring.md#alerts
       - alert: UkehiMemberMissing
         # UkehiMemberDown misses a pod that is gone, because Prometheus no longer has it as a target.

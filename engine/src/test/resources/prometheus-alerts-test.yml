@@ -49,6 +49,30 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{alertname="UkehiMemberDown", instance="a"}', value: 1}
+  - name: an embedded member has stopped, and its program still answers
+    interval: 15s
+    input_series:
+      - {series: 'up{job="ukehi", instance="a"}', values: 1x40}
+      - {series: 'ukehi_role{job="ukehi", instance="a", role="stopped"}', values: 0x4 1x40}
+      - {series: 'ukehi_role{job="ukehi", instance="b", role="stopped"}', values: 0x44}
+      - {series: 'ukehi_role{job="ukehi", instance="b", role="leader"}', values: 1x44}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiMemberDown", instance="a"}', value: 1}
+  - name: a member stops at each start, and another has restarted once
+    interval: 15s
+    input_series:
+      - {series: 'up{job="ukehi", instance="a"}', values: 1x4 0 0 1 0 1 0 0 1 0 1 0 0 1 0 1 0 0 1 0 1 0}
+      - {series: 'ukehi_term{job="ukehi", instance="a"}', values: 1x4 stale}
+      - {series: 'up{job="ukehi", instance="b"}', values: 1x12 0 0 0 1x20}
+      - {series: 'ukehi_term{job="ukehi", instance="b"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance, identity, group) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="UkehiMemberDown", instance="a"}', value: 1}
   - name: a pod is gone
     interval: 15s
     input_series:
