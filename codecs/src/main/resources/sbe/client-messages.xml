@@ -348,6 +348,8 @@
         <field name="differentIndex" id="34" type="int64" sinceVersion="7" description="An index at which its state differs from another voter's, while no majority is known to have its state; otherwise 0"/>
         <field name="undecidedIndex" id="35" type="int64" sinceVersion="7" description="The failed entry at which it has waited for a majority for seconds; otherwise 0"/>
         <field name="differenceCount" id="36" type="int64" sinceVersion="7" description="How often it has found different states since its start"/>
+        <field name="lagEntries" id="37" type="int64" sinceVersion="7" description="Committed entries that its state lacks, if it lacks some that are a second old; otherwise 0"/>
+        <field name="catchUpSeconds" id="38" type="int64" sinceVersion="7" description="About how long it needs for them, or for the snapshot that it receives or loads first; -1 if it cannot tell"/>
     </sbe:message>
 
     <sbe:message name="Query" id="20" description="A query to the state machine, answered without a log entry; its bytes follow the block">

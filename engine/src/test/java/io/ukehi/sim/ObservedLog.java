@@ -413,4 +413,10 @@ final class ObservedLog implements RaftLog
     {
         return log.flush();
     }
+
+    @Override
+    public long indexBefore(final long index, final long bytes)
+    {
+        return log.indexBefore(index, bytes);
+    }
 }

@@ -339,12 +339,13 @@ final class SimSettings
             return new SnapshotPolicy(
                 0, 0, NEVER_NS, snapshots.minEntries(), 0, 0,
                 snapshots.sliceLength(), snapshots.logPercent(), snapshots.minLogBytes(), snapshots.maxLogBytes(),
-                snapshots.bytesPerSecond());
+                snapshots.bytesPerSecond(), snapshots.segmentLength(), snapshots.leastBytesPerSecond());
         }
         return 0 == (hoarders >> id & 1) ? snapshots : new SnapshotPolicy(
             snapshots.entries(), snapshots.bytes(), snapshots.intervalNs(), snapshots.minEntries(),
             HOARDED_ENTRIES, HOARDED_ENTRIES, snapshots.sliceLength(), snapshots.logPercent(),
-            snapshots.minLogBytes(), snapshots.maxLogBytes(), snapshots.bytesPerSecond());
+            snapshots.minLogBytes(), snapshots.maxLogBytes(), snapshots.bytesPerSecond(),
+            snapshots.segmentLength(), snapshots.leastBytesPerSecond());
     }
 
     /**

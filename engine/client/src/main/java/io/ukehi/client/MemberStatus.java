@@ -31,6 +31,7 @@ import io.ukehi.raft.MemberState;
  * @param clusterTimeNs present cluster time in nanoseconds since the epoch if it leads; 0 if it does not say.
  * @param versions      the state machine version in force, and the versions that its program runs.
  * @param checks        what it has found by comparing its state with the others.
+ * @param lag           how far its state is behind.
  */
 public record MemberStatus(
     int nodeId,
@@ -53,7 +54,8 @@ public record MemberStatus(
     long stateLimit,
     long clusterTimeNs,
     MemberVersions versions,
-    MemberChecks checks)
+    MemberChecks checks,
+    MemberLag lag)
 {
     /** {@link #doubtfulTo()} of a member that may have lost any number of entries. */
     public static final long UNBOUNDED = Long.MAX_VALUE;
@@ -103,7 +105,7 @@ public record MemberStatus(
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, -1, -1, 0);
     }
 
-    /** The status of a member that sends neither {@link #versions()} nor {@link #checks()}. */
+    /** The status of a member that sends no {@link #versions()}, {@link #checks()} or {@link #lag()}. */
     public MemberStatus(
         final int nodeId,
         final int leaderId,
@@ -127,7 +129,7 @@ public record MemberStatus(
     {
         this(nodeId, leaderId, role, term, firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, stateDigest,
             electionCount, errorCount, doubtfulTo, snapshots, sessionCount, identity, stateSize, stateLimit,
-            clusterTimeNs, MemberVersions.UNKNOWN, MemberChecks.NONE);
+            clusterTimeNs, MemberVersions.UNKNOWN, MemberChecks.NONE, MemberLag.NONE);
     }
 
     static MemberStatus of(final StatusReplyDecoder reply)
@@ -144,7 +146,8 @@ public record MemberStatus(
             reply.nodeId(), reply.leaderId(), role, reply.term(), reply.firstIndex(), reply.lastIndex(),
             reply.durableIndex(), reply.commitIndex(), reply.appliedIndex(), reply.stateDigest(), reply.electionCount(),
             reply.errorCount(), reply.doubtfulTo(), snapshots, reply.sessionCount(), reply.identity(),
-            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions, checks);
+            reply.stateSize(), reply.stateLimit(), reply.clusterTimeNs(), versions, checks,
+            reply.lagEntries() <= 0 ? MemberLag.NONE : new MemberLag(reply.lagEntries(), reply.catchUpSeconds()));
     }
 
     /** What the member is doing now: leading, following, recovering, and so on. */

@@ -374,6 +374,8 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         counters.stage(NodeCounters.Kind.SENDER_COUNT, replica.sessions().senders().count());
         counters.stage(NodeCounters.Kind.SENDER_IDLE_SECONDS,
             TimeUnit.NANOSECONDS.toSeconds(replica.sessions().senders().longestIdleNs(replica.appliedClusterTimeNs())));
+        counters.stage(NodeCounters.Kind.LAG_ENTRIES, replica.catchUp().entries());
+        counters.stage(NodeCounters.Kind.CATCH_UP_SECONDS, replica.catchUp().seconds());
         stage(replica.checks());
         events.showVersions();
         counters.showStaged();

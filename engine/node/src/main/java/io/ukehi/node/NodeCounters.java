@@ -171,7 +171,16 @@ public final class NodeCounters implements AutoCloseable
         /** Number of checks at which only the replies differed. */
         REPLY_DIFFERENCE_COUNT,
         /** Number of entries whose command or event has failed alone or was passed over, since the replay. */
-        FAILED_COUNT;
+        FAILED_COUNT,
+
+        /** Committed entries that the state lacks, if it lacks some that were committed a second ago; otherwise 0. */
+        LAG_ENTRIES,
+
+        /**
+         * About how many seconds the member needs for {@link #LAG_ENTRIES}, or for the snapshot that it receives or
+         * loads first; -1 if it has only begun, or does not come closer.
+         */
+        CATCH_UP_SECONDS;
 
         /** The name in the label of the Aeron counter. */
         String label()
@@ -330,6 +339,8 @@ public final class NodeCounters implements AutoCloseable
                 "ukehi_learner_delay_seconds", "Age of the oldest entry that a learner lacks", value / 1000.0);
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
+            case LAG_ENTRIES -> to.gauge("ukehi_lag_entries", "Entries that a member lacks while it is behind", value);
+            case CATCH_UP_SECONDS -> to.gauge("ukehi_catch_up_seconds", "Estimate for them; -1 if unknown", value);
             case CHECKED_INDEX, DIFFERENT_INDEX, UNDECIDED_INDEX, STATE_DIFFERENCE_COUNT, REPLY_DIFFERENCE_COUNT,
                 FAILED_COUNT -> addOfChecks(kind, value, to);
             case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->

@@ -120,7 +120,8 @@ final class NodeStorage
     private SnapshotConfig snapshotConfig()
     {
         return new SnapshotConfig(
-            context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention());
+            context.clusterId(), context.groupId(), SnapshotConfig.CHUNK_LENGTH_DEFAULT, context.snapshotRetention(),
+            context.settings.isSet(NodeContext.SNAPSHOT_RETENTION));
     }
 
     /** Opens the snapshots after the log, and makes the log continue the newest one. */

@@ -11,6 +11,7 @@ import io.ukehi.internal.replica.ReplicaLimits;
 import io.ukehi.internal.replica.SessionLimits;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.internal.settings.NodeAddress;
+import io.ukehi.internal.settings.Setting;
 import io.ukehi.internal.statemachine.Sessions;
 import io.ukehi.internal.statemachine.SkippedCall;
 import io.ukehi.internal.transport.AeronPeersContext;
@@ -54,7 +55,7 @@ final class PartSettings
         config.electionTimeoutMinNs = context.electionTimeoutMinNs();
         config.electionTimeoutMaxNs = context.electionTimeoutMaxNs();
         config.heartbeatIntervalNs = context.heartbeatIntervalNs();
-        config.snapshotBytesPerSecond = context.snapshotTransferRate();
+        config.snapshotBytesPerSecond = setOr(NodeContext.SNAPSHOT_TRANSFER_RATE, SnapshotPolicy.MAX_WRITE_RATE);
         config.maxAppendBytes = context.maxAppendLength();
         config.maxInflightBytes = context.maxInflightLength();
         config.maxInflightMessages = context.maxInflightMessages();
@@ -71,11 +72,17 @@ final class PartSettings
     {
         return new SnapshotPolicy(
             context.snapshotEntries(), context.snapshotLength(), context.snapshotIntervalNs(),
-            context.snapshotMinEntries(), context.snapshotTailEntries(), context.snapshotLagEntries(),
-            SnapshotPolicy.SLICE_LENGTH_DEFAULT)
-            .amortized((int)context.snapshotLogPercent(), context.snapshotLogMax())
+            context.snapshotMinEntries(), setOr(NodeContext.SNAPSHOT_TAIL_ENTRIES, SnapshotPolicy.BY_BYTES),
+            setOr(NodeContext.SNAPSHOT_LAG_ENTRIES, SnapshotPolicy.BY_BYTES), SnapshotPolicy.SLICE_LENGTH_DEFAULT)
+            .amortized((int)context.snapshotLogPercent(), setOr(NodeContext.SNAPSHOT_LOG_MAX, Long.MAX_VALUE))
             .sparing(context.settings.isSet(NodeContext.SNAPSHOT_ENTRIES) ? 0 : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT)
-            .paced(context.snapshotWriteRate());
+            .paced(setOr(NodeContext.SNAPSHOT_WRITE_RATE, SnapshotPolicy.MAX_WRITE_RATE))
+            .adaptive(context.segmentLength(), SnapshotPolicy.WRITE_RATE_DEFAULT);
+    }
+
+    private long setOr(final Setting<Long> setting, final long otherwise)
+    {
+        return context.settings.isSet(setting) ? context.settings.get(setting) : otherwise;
     }
 
     private SessionLimits sessionLimits()

@@ -68,6 +68,7 @@ final class ServedNode implements ServedMember
         long stateDigest;
         /** Random number of the cluster, 0 if none has begun. */
         long clusterIdentity;
+        boolean isHeldByVoters;
 
         /** @param memberIds the members that the report covers. */
         Report(final int... memberIds)
@@ -87,6 +88,7 @@ final class ServedNode implements ServedMember
             final Raft raft = replica.raft();
             stateDigest = replica.stateDigest();
             clusterIdentity = raft.clusterIdentity();
+            isHeldByVoters = raft.isHeldByVoters();
             for (int i = 0; i < memberIds.length; i++)
             {
                 memberIndexes[i] = raft.matchIndex(memberIds[i]);
@@ -225,7 +227,12 @@ final class ServedNode implements ServedMember
         final long leaderIndex = report.get(NodeCounters.Kind.LEADER_COMMIT_INDEX);
         final boolean hasCaughtUp = (leaderIndex > 0 || NodeRole.LEADER == role) && hasCaughtUp(leaderIndex);
         final String ofChecks = problemOfChecks();
-        return null != ofChecks || hasCaughtUp ? ofChecks : "the member has not caught up with the leader";
+        if (null != ofChecks || !hasCaughtUp)
+        {
+            return null != ofChecks ? ofChecks : "the member has not caught up with the leader";
+        }
+        // A rolling restart stops the next member now, so this one must count for a majority.
+        return report.isHeldByVoters ? "the member waits for the other voters to confirm its data directory" : null;
     }
 
     private String problemOfChecks()

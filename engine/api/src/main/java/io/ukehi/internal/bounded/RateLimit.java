@@ -13,8 +13,8 @@ public final class RateLimit
     /** Longest time that one call counts. With the highest rate, 2^31 bytes, the product stays below 2^63. */
     private static final long MAX_ELAPSED_NS = SECOND_NS;
 
-    private final long bytesPerSecond;
-    private final long maxAllowance;
+    private long bytesPerSecond;
+    private long maxAllowance;
     private long filledNs;
     private long allowance;
 
@@ -26,10 +26,16 @@ public final class RateLimit
      */
     public RateLimit(final long bytesPerSecond, final long maxAllowance)
     {
-        Invariant.check(bytesPerSecond > 0 && bytesPerSecond <= 1L << 31, "bytes a second", bytesPerSecond);
-        Invariant.check(maxAllowance > 0, "bytes at once", maxAllowance);
-        this.bytesPerSecond = bytesPerSecond;
-        this.maxAllowance = maxAllowance;
+        change(bytesPerSecond, maxAllowance);
+    }
+
+    /** Replaces the values of the constructor. */
+    public void change(final long newBytesPerSecond, final long newMaxAllowance)
+    {
+        Invariant.check(newBytesPerSecond > 0 && newBytesPerSecond <= 1L << 31, "bytes a second", newBytesPerSecond);
+        Invariant.check(newMaxAllowance > 0, "bytes at once", newMaxAllowance);
+        bytesPerSecond = newBytesPerSecond;
+        maxAllowance = newMaxAllowance;
     }
 
     /** Starts at the given time with an allowance of 0. */

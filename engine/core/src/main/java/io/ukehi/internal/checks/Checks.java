@@ -251,6 +251,12 @@ public final class Checks implements EntryWatcher
         return ClusterVersion.hasChecks(raft.configuration());
     }
 
+    /** Whether checks compare this member's state, so that its snapshots need not. */
+    public boolean coverState()
+    {
+        return areAgreed() && digester.hasHadDigest();
+    }
+
     /** Whether this member's settings let it compare its state. */
     public boolean areOn()
     {

@@ -156,4 +156,10 @@ final class Digester implements TableDigests
         }
         return String.join(" and ", parts);
     }
+
+    /** As {@link #hasDigest()}, without a call of the state machine. */
+    boolean hasHadDigest()
+    {
+        return policy.isOn() && hasDigest;
+    }
 }

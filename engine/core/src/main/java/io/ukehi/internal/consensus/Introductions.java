@@ -138,6 +138,7 @@ final class Introductions
         peer.priority = introduction.priority;
         peer.isDiskFull = introduction.isDiskFull;
         peer.isDiskSlow = introduction.isDiskSlow;
+        peer.isOccupied = introduction.isOccupied;
         if (!introduction.isClaimed && !introduction.isAt(peer.address))
         {
             peer.address = introduction.addressText();
@@ -196,6 +197,26 @@ final class Introductions
             peer.toldNs = state.nowNs();
             introduce(peer.id);
         }
+    }
+
+    void occupied(final boolean isOccupied)
+    {
+        if (isOccupied != own.isOccupied)
+        {
+            own.isOccupied = isOccupied;
+            introduceToAll();
+        }
+    }
+
+    boolean isOtherVoterOccupied()
+    {
+        boolean isOccupied = false;
+        for (int i = 0; i < state.membership.peerCount(); i++)
+        {
+            final Peer peer = state.peers.of(state.membership.peer(i));
+            isOccupied |= peer.isOccupied && state.membership.isVoter(i) && state.isPresent(peer);
+        }
+        return isOccupied;
     }
 
     /** Tells all peers of a change now. */

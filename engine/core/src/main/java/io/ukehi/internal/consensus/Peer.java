@@ -58,6 +58,7 @@ final class Peer
     int priority = -1;
     boolean isDiskFull;
     boolean isDiskSlow;
+    boolean isOccupied;
     String address = "";
     /** Identity of another cluster under this id, which was reported. */
     long foreignIdentity;

@@ -719,6 +719,12 @@ public final class Raft implements PeerHandler
         return witnesses.isWaiting();
     }
 
+    /** Whether that wait keeps this node from votes and acknowledgements, or from standing. */
+    public boolean isHeldByVoters()
+    {
+        return !witnesses.isOwnLogComplete();
+    }
+
     /** Elections this node has stood in, pre-votes not counted. */
     public long electionCount()
     {
@@ -747,11 +753,30 @@ public final class Raft implements PeerHandler
      * First entry that peers, learners included, need from this leader's log; {@link Long#MAX_VALUE} if this node does
      * not lead. A peer that is receiving a snapshot needs the entries after it.
      *
-     * @param least a peer without the entries before this one gets a snapshot instead.
+     * @param least            a silent peer without the entries before this one gets a snapshot instead.
+     * @param leastIfAnswering the same for a peer that answers.
      */
-    public long neededFrom(final long least)
+    public long neededFrom(final long least, final long leastIfAnswering)
     {
-        return state.isLeader() ? leadership.replicators.neededFrom(least) : Long.MAX_VALUE;
+        return state.isLeader() ? leadership.replicators.neededFrom(least, leastIfAnswering) : Long.MAX_VALUE;
+    }
+
+    /** Sets the bytes a second for sending a snapshot to a peer. The settings remain the upper limit. */
+    public void snapshotRate(final long bytesPerSecond)
+    {
+        state.snapshotBytesPerSecond = Math.min(bytesPerSecond, state.config.snapshotBytesPerSecond);
+    }
+
+    /** Tells the peers whether this node writes a snapshot or catches up. */
+    public void occupied(final boolean isOccupied)
+    {
+        introductions.occupied(isOccupied);
+    }
+
+    /** Whether another voter is present, and has said that it is {@linkplain #occupied occupied}. */
+    public boolean isOtherVoterOccupied()
+    {
+        return introductions.isOtherVoterOccupied();
     }
 
     /** Highest index that a peer is known to hold durably; 0 if this node does not lead or the id is no peer's. */

@@ -53,6 +53,7 @@ final class RaftState
     long wallCorrectionNs;
     /** Bytes of chunks sent to all peers. */
     long snapshotBytesSent;
+    long snapshotBytesPerSecond;
     /** Null if a node has no snapshots. */
     SnapshotSource snapshotSource;
     /** Null if a node has no snapshots. */
@@ -91,6 +92,7 @@ final class RaftState
     {
         this.nodeId = config.nodeId;
         this.config = config;
+        this.snapshotBytesPerSecond = config.snapshotBytesPerSecond;
         this.listening = new ListeningClock(config.heartbeatIntervalNs, config.electionTimeoutMinNs);
         this.membership = new Membership(
             config.nodeId, config.logId, config.configuration, config.configurationIndex);

@@ -216,17 +216,17 @@ final class Replicators
         return least;
     }
 
-    /** First entry that a peer needs from the log. A peer that lacks entries before {@code least} gets a snapshot. */
-    long neededFrom(final long least)
+    /** As {@link Raft#neededFrom}. */
+    long neededFrom(final long least, final long leastIfAnswering)
     {
-        long lowestMatch = state.log.lastIndex();
-        long lowestSnapshot = Long.MAX_VALUE;
+        long needed = state.log.lastIndex() + 1;
         for (final Replicator replicator : replicators)
         {
             final long snapshotIndex = replicator.snapshot.index();
-            lowestMatch = Math.min(lowestMatch, replicator.matchIndex());
-            lowestSnapshot = snapshotIndex > 0 ? Math.min(lowestSnapshot, snapshotIndex) : lowestSnapshot;
+            final long limit = state.isPresent(state.peers.of(replicator.peerId)) ? leastIfAnswering : least;
+            needed = Math.min(needed, Math.max(replicator.matchIndex() + 1, limit));
+            needed = snapshotIndex > 0 ? Math.min(needed, snapshotIndex) : needed;
         }
-        return Math.min(Math.max(lowestMatch + 1, least), lowestSnapshot);
+        return needed;
     }
 }

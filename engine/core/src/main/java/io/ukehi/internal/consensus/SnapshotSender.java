@@ -14,7 +14,7 @@ import org.agrona.ExpandableArrayBuffer;
  * another, limited by a window, by the peer's free space and by a transfer rate. The peer asks again for a lost chunk.
  * If it is silent for some time, the leader offers the snapshot again with another attempt number, and continues at the
  * chunk that the peer names. A crash on either side loses only chunks in flight. The peer keeps the others, and another
- * leader can continue, because all members have the same bytes in a snapshot of the same index.
+ * leader can continue if it has a snapshot of the same index, because that has the same bytes.
  */
 final class SnapshotSender
 {
@@ -49,8 +49,7 @@ final class SnapshotSender
     {
         this.state = state;
         this.peerId = peerId;
-        final long bytesPerSecond = state.config.snapshotBytesPerSecond;
-        this.rate = new RateLimit(bytesPerSecond, Math.max(bytesPerSecond / BURSTS_PER_SECOND, 1));
+        this.rate = new RateLimit(state.snapshotBytesPerSecond, 1);
     }
 
     /** Ends the present transfer. */
@@ -149,6 +148,7 @@ final class SnapshotSender
 
     private int send()
     {
+        rate.change(state.snapshotBytesPerSecond, Math.max(state.snapshotBytesPerSecond / BURSTS_PER_SECOND, 1));
         long allowance = rate.allowance(state.nowNs());
         int sent = 0;
         final int to = Math.min(Math.min(chunkLimit, wantedChunk + RaftConfig.SNAPSHOT_WINDOW), stream.chunkCount());

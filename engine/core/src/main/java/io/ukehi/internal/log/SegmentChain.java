@@ -74,6 +74,21 @@ final class SegmentChain
         return low;
     }
 
+    /** The first entry of the last segment that begins about so many bytes before an entry, or more. */
+    long indexBefore(final long index, final long bytes)
+    {
+        int place = placeOf(index);
+        final LogSegment segment = segments.get(place);
+        // The exact position would need a read from the disk.
+        long length =
+            segment.end * (index - segment.firstIndex) / Math.max(1, segment.lastIndex + 1 - segment.firstIndex);
+        while (length < bytes && place > 0)
+        {
+            length += segments.get(--place).length;
+        }
+        return segments.get(place).firstIndex;
+    }
+
     /** Adds a segment, which becomes the active one. */
     void add(final LogSegment segment)
     {

@@ -396,6 +396,12 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return index == tail.index() ? tail.crc() : reads.frameCrcAt(index);
     }
 
+    @Override
+    public long indexBefore(final long index, final long bytes)
+    {
+        return chain.indexBefore(index, bytes);
+    }
+
     /** Gives up whole segments. The flusher deletes their files, the oldest first, so that a crash leaves no gap. */
     @Override
     public long purgeTo(final long index)

@@ -71,6 +71,8 @@ public final class Introduction
     public boolean isDiskFull;
     /** Whether the sender's disk has been slow for so long that it should not lead. */
     public boolean isDiskSlow;
+    /** Whether the sender writes a long snapshot or catches up, so that the others should write none. */
+    public boolean isOccupied;
     /** The sender's term, and the last entry of its log. All are 0 if it is of a version that does not say. */
     public long term;
     public long lastIndex;

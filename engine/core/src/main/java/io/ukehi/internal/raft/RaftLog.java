@@ -119,6 +119,14 @@ public interface RaftLog
     long purgeTo(long index);
 
     /**
+     * An entry that lies so many bytes before another one, give or take a segment; the first entry if the log is
+     * shorter.
+     *
+     * @param index from the first entry to the one after the last.
+     */
+    long indexBefore(long index, long bytes);
+
+    /**
      * Replaces the whole log by a snapshot (Raft section 7): the log then is empty and begins after it, and the next
      * frame is chained to the snapshot's last one. On return that is durable. A crash on the way leaves the old log, a
      * prefix of it, or the new one.

@@ -62,6 +62,7 @@ public final class Replica
     private final SessionGate gate;
     private final PendingReads reads;
     private final Checks checks;
+    private final CatchUp catchUp = new CatchUp();
     private final TimerTrigger timers;
     private final Decisions decisions;
     private final ReplicaListener listener;
@@ -132,7 +133,7 @@ public final class Replica
     public Replica snapshots(final SnapshotStore store, final SnapshotPolicy policy)
     {
         Invariant.check(!isStarted, "snapshots are known before a replica starts");
-        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks);
+        snapshots = new ReplicaSnapshots(store, policy, memberId, log, applier, checks, catchUp);
         raft.snapshots(snapshots.exchange, snapshots.exchange);
         return this;
     }
@@ -191,9 +192,12 @@ public final class Replica
             listener.onRecovered();
         }
         checks.onCycle(nowNs, isRecovering);
+        catchUp.onCycle(applier.appliedIndex(), raft.commitIndex(), raft.leaderCommitIndex(),
+            isLoading() ? snapshotLoadedPercent() : snapshotReceivedPercent(), nowNs);
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
+            raft.occupied(catchUp.entries() > 0 || null != snapshots && snapshots.isInTurn(raft));
             reads.onCycle();
         }
     }
@@ -511,6 +515,12 @@ public final class Replica
     public Checks checks()
     {
         return checks;
+    }
+
+    /** How far the state is behind. */
+    public CatchUp catchUp()
+    {
+        return catchUp;
     }
 
     /** As {@link Checks#verify()}; 0 while there is no whole state. */

@@ -1,7 +1,6 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.assertion.Invariant;
-import io.ukehi.internal.bounded.RateLimit;
 import io.ukehi.internal.checks.Checks;
 import io.ukehi.internal.consensus.Raft;
 import io.ukehi.internal.raft.ClusterVersion;
@@ -17,8 +16,9 @@ import io.ukehi.statemachine.SnapshotTask;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Manages a replica's snapshots. It decides when to take one, writes the frozen state slice by slice while the replica
- * continues, purges the log below a durable one, and loads one at the start.
+ * Manages a replica's snapshots. It writes the frozen state slice by slice while the replica continues, and loads one
+ * at the start. {@link SnapshotSchedule} and {@link SnapshotTurns} say when, {@link SnapshotRates} how fast, and {@link
+ * Retention} what stays on the disk.
  * <p>
  * Two rules keep it safe. It purges the log only below a durable snapshot. It restores a state only together with
  * index, term, token and time from the same manifest.
@@ -36,11 +36,8 @@ final class ReplicaSnapshots
     /** A snapshot up to this length is only copied to memory while clients wait, which is quicker than an election. */
     private static final int SHORT_LENGTH = 4 * 1024 * 1024;
 
-    /** Shortest slice. For less it would not be worth to continue the task in this cycle. */
-    private static final int MIN_SLICE_LENGTH = 4 * 1024;
-
-    /** Slices that may follow one another without a pause. */
-    private static final int BURST_SLICES = 4;
+    /** Without a result of its check, a snapshot waits for this many times the least log, plus the state's length. */
+    private static final int UNCHECKED_LOGS = 16;
 
     /** A longer copy of the sessions is not kept for the next snapshot. */
     private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
@@ -55,7 +52,10 @@ final class ReplicaSnapshots
     private final Checks checks;
     private final SnapshotSchedule schedule;
     private final SkippedSnapshots skipped;
-    private final RateLimit rate;
+    private final SnapshotTurns turns;
+    private final SnapshotRates rates;
+    private final Retention retention;
+    private final CatchUp catchUp;
     /** Whether nobody has set the number of entries between two snapshots. */
     boolean isPolicyDefault;
     private boolean isOffered = true;
@@ -71,7 +71,8 @@ final class ReplicaSnapshots
     private FrozenState frozen;
     private SnapshotManifest manifest;
     private final UnsafeBuffer sessions = new UnsafeBuffer(NO_BYTES);
-    private long turnNs;
+    private boolean hasTurn;
+    private long frozenLength;
     /** The check that it waits for, since when it is written, and whether somebody has asked for it. */
     private long checkIndex;
     private long writtenNs;
@@ -94,7 +95,8 @@ final class ReplicaSnapshots
         final int memberId,
         final RaftLog log,
         final CommandApplier applier,
-        final Checks checks)
+        final Checks checks,
+        final CatchUp catchUp)
     {
         this.store = store;
         this.policy = policy;
@@ -102,9 +104,12 @@ final class ReplicaSnapshots
         this.applier = applier;
         this.checks = checks;
         this.schedule = new SnapshotSchedule(
-            policy, memberId, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
+            policy, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
         this.skipped = new SkippedSnapshots(policy);
-        this.rate = new RateLimit(policy.bytesPerSecond(), BURST_SLICES * (long)policy.sliceLength());
+        this.turns = new SnapshotTurns(policy, memberId);
+        this.rates = new SnapshotRates(policy, log);
+        this.retention = new Retention(policy, store, log);
+        this.catchUp = catchUp;
         this.exchange = new SnapshotExchange(store, log, this);
     }
 
@@ -135,6 +140,7 @@ final class ReplicaSnapshots
         final SnapshotInput input = store.read(manifest, 0);
         Invariant.check(null != input, "there is room for a reader", manifest.index());
         load = new StateLoad(applier, input);
+        turns.end();
         taskLength = 0;
     }
 
@@ -177,8 +183,8 @@ final class ReplicaSnapshots
         {
             return applier.appliedIndex();
         }
-        final long entries = policy.entries();
-        return 0 == entries ? commitIndex : Math.min(commitIndex, (applier.appliedIndex() / entries + 1) * entries);
+        return isOffered ?
+            Math.min(commitIndex, schedule.nextStop(applier.appliedIndex(), applier.appliedBytes())) : commitIndex;
     }
 
     /**
@@ -210,13 +216,14 @@ final class ReplicaSnapshots
     int doWork(final Raft raft, final long nowNs)
     {
         exchange.onApplied(applier.appliedIndex());
+        observe(raft, nowNs);
         if (collect(raft))
         {
             return 1;
         }
         if (null != frozen)
         {
-            return write(nowNs) + finish(raft, nowNs);
+            return write(raft, nowNs) + finish(raft, nowNs);
         }
         if (null != manifest)
         {
@@ -225,6 +232,23 @@ final class ReplicaSnapshots
         schedule.isRequested |= checks.pollAccepted();
         return null == output && !applier.isPaused() && !checks.isWrong() && isDue(raft, nowNs) ?
             begin(raft, nowNs) : 0;
+    }
+
+    private void observe(final Raft raft, final long nowNs)
+    {
+        hasPeers = raft.configuration().members().length > 1;
+        schedule.stateLength = Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
+        retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, nowNs);
+        schedule.isShortOfSpace = retention.isShortOfSpace();
+        schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
+        schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
+        rates.onCycle(raft, applier.appliedBytes(), nowNs);
+    }
+
+    /** Whether this member writes a snapshot that is worth a turn. */
+    boolean isInTurn(final Raft raft)
+    {
+        return null != frozen && hasTurn && turns.isNeeded(raft, frozenLength);
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
@@ -248,13 +272,32 @@ final class ReplicaSnapshots
 
     private boolean isDue(final Raft raft, final long nowNs)
     {
-        schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
-        hasPeers = raft.configuration().members().length > 1;
         return isOffered && (schedule.isReplacementDue(store, raft, log, applier.appliedIndex(), nowNs) ||
             !applier.decider().isBeginning() &&
             schedule.isDue(applier.appliedIndex(), applier.appliedClusterTimeNs(), applier.appliedBytes(),
                 store.newest(), nowNs) &&
-            !isSpared(raft, nowNs));
+            !isPostponed(raft, nowNs) && !isSpared(raft, nowNs));
+    }
+
+    /** A member catches up first. If it needs no common index, it also waits for its turn before it freezes. */
+    private boolean isPostponed(final Raft raft, final long nowNs)
+    {
+        if (!policy.isByBytes() || isPressing())
+        {
+            return false;
+        }
+        if (!catchUp.isUpToDate())
+        {
+            return !schedule.hasIntervals(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
+        }
+        return schedule.isAtOwnTime && !schedule.hasIntervals(2, applier.appliedBytes()) &&
+            !turns.isOwn(raft, schedule.stateLength, nowNs);
+    }
+
+    /** Whether somebody waits for a snapshot, or the disk needs one. */
+    private boolean isPressing()
+    {
+        return schedule.isRequested || schedule.isShortOfSpace;
     }
 
     /**
@@ -270,12 +313,12 @@ final class ReplicaSnapshots
             return false;
         }
         ask();
-        skipped.add(applier.appliedIndex(), applier.appliedBytes(), nowNs);
-        if (isOffered && !hasHandedOver && (schedule.isRequested || skipped.count >= SPARED))
+        skipped.add(schedule, applier.appliedIndex(), applier.appliedBytes(), nowNs);
+        if (isOffered && !hasHandedOver && (isPressing() || skipped.count >= SPARED))
         {
             hasHandedOver = raft.transferLeadership();
         }
-        return !isOffered || raft.isTransferring() || !schedule.isRequested && skipped.count < 2 * SPARED;
+        return !isOffered || raft.isTransferring() || !isPressing() && skipped.count < 2 * SPARED;
     }
 
     /** Commands do not wait for the messages to clients and the request keys, which are written last. */
@@ -317,7 +360,9 @@ final class ReplicaSnapshots
             output.abandon();
             return 1;
         }
-        turnNs = nowNs;
+        hasTurn = schedule.isAtOwnTime || isPressing() || !applier.isAppliedDuringSnapshot();
+        frozenLength = expectedLength(task);
+        turns.end();
         isUrgent = false;
         isNeeded = schedule.isRequested;
         checkIndex = checks.verify();
@@ -325,12 +370,8 @@ final class ReplicaSnapshots
         taskLength = 0;
         hasHandedOver = false;
         skipped.count = 0;
-        if (applier.isAppliedDuringSnapshot())
-        {
-            turnNs += schedule.turnNs(raft, expectedLength(task));
-        }
         schedule.onBegun(applier.appliedBytes(), nowNs);
-        rate.begin(turnNs);
+        rates.begin(nowNs);
         manifest = new SnapshotManifest(
             store.config().clusterId(), store.config().groupId(), store.config().chunkLength(),
             index, applier.appliedTerm(), applier.appliedToken(), applier.appliedClusterTimeNs(),
@@ -353,9 +394,9 @@ final class ReplicaSnapshots
         return null == store.newest() ? applier.appliedBytes() : store.newest().contentLength();
     }
 
-    private int write(final long nowNs)
+    private int write(final Raft raft, final long nowNs)
     {
-        final int slice = sliceLength(nowNs);
+        final int slice = sliceLength(raft, nowNs);
         if (0 == slice)
         {
             return 0;
@@ -365,7 +406,7 @@ final class ReplicaSnapshots
         final boolean isWritten = frozen.doWork();
         final int written = slice - writer.budget();
         taskLength += isTaskOpen ? written : 0;
-        rate.use(isTaskOpen && isUrgent ? 0 : written);
+        rates.onWritten(isTaskOpen && isUrgent ? 0 : written);
         if (isWritten)
         {
             writtenNs = nowNs;
@@ -375,7 +416,8 @@ final class ReplicaSnapshots
         {
             giveWay();
         }
-        return 1;
+        // While the disk is behind, the duty cycle may sleep. The helper wakes it.
+        return 0 == written && null != frozen && !output.hasRoom() ? 0 : 1;
     }
 
     /**
@@ -389,7 +431,9 @@ final class ReplicaSnapshots
             return 0;
         }
         final boolean isChecked = checks.settledIndex() >= checkIndex && !checks.isUnconfirmed();
-        final boolean isLogLong = log.isFull() || applier.appliedBytes() - begunBytes > policy.maxLogBytes();
+        final long leastLog = policy.isByBytes() ? policy.minLogBytes() : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT;
+        final boolean isLogLong = log.isFull() || applier.appliedBytes() - begunBytes >
+            Math.min(policy.maxLogBytes(), UNCHECKED_LOGS * leastLog + frozenLength);
         final boolean isWanted = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
             !checks.isVerifying() && !checks.isUnconfirmed();
         final boolean isOverdue = nowNs - writtenNs > CHECK_TIMEOUTS * raft.longestTimeoutNs();
@@ -404,22 +448,22 @@ final class ReplicaSnapshots
     }
 
     /** Bytes that may be written in this cycle. There is no limit if commands wait for the end of the snapshot. */
-    private int sliceLength(final long nowNs)
+    private int sliceLength(final Raft raft, final long nowNs)
     {
         isUrgent |= !applier.isAppliedDuringSnapshot();
+        hasTurn |= isUrgent;
         if (isUrgent && frozen.isTaskOpen())
         {
             return policy.sliceLength();
         }
-        if (schedule.isRequested && nowNs - turnNs < 0)
+        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, nowNs) ||
+            applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {
-            // An operator waits, and would see no progress until this member's turn.
-            turnNs = nowNs;
-            rate.begin(nowNs);
+            hasTurn = true;
+            turns.end();
+            rates.begin(nowNs);
         }
-        final long allowance = nowNs - turnNs < 0 ? 0 : rate.allowance(nowNs);
-        return allowance < Math.min(MIN_SLICE_LENGTH, policy.sliceLength()) ?
-            0 : (int)Math.min(allowance, policy.sliceLength());
+        return hasTurn ? rates.sliceLength(nowNs) : 0;
     }
 
     private void endTask()
@@ -458,7 +502,7 @@ final class ReplicaSnapshots
                 applier.unapplied().fitOlderReleases();
             }
             store.putNote(taken, applier.unapplied().encode(taken.index()));
-            purge(raft);
+            retention.onTaken(raft);
         }
     }
 
@@ -469,17 +513,6 @@ final class ReplicaSnapshots
         if (0 == digest || !checks.areOn() || !ClusterVersion.hasChecks(Configuration.decode(snapshot.members())))
         {
             raft.digests().onTaken(snapshot.index(), 0 == digest ? snapshot.contentCrc() : digest);
-        }
-    }
-
-    /** Purges the log below the newest snapshot, except entries for followers that are behind. */
-    private void purge(final Raft raft)
-    {
-        final long behind = store.newest().index() + 1;
-        final long keepFrom = Math.min(behind - policy.tailEntries(), raft.neededFrom(behind - policy.lagEntries()));
-        if (keepFrom > log.firstIndex())
-        {
-            log.purgeTo(keepFrom);
         }
     }
 

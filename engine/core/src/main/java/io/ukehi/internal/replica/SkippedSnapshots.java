@@ -18,9 +18,10 @@ final class SkippedSnapshots
         this.policy = policy;
     }
 
-    void add(final long index, final long appliedBytes, final long nowNs)
+    void add(final SnapshotSchedule schedule, final long index, final long appliedBytes, final long nowNs)
     {
-        if (0 == count || policy.entries() > 0 && 0 == index % policy.entries() && index != lastIndex ||
+        if (0 == count || policy.isByBytes() && appliedBytes - lastBytes >= schedule.intervalBytes() ||
+            !policy.isByBytes() && policy.entries() > 0 && 0 == index % policy.entries() && index != lastIndex ||
             policy.bytes() > 0 && appliedBytes - lastBytes >= policy.bytes() ||
             policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs())
         {

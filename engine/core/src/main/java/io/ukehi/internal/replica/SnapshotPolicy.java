@@ -8,16 +8,20 @@ package io.ukehi.internal.replica;
  * @param bytes          due when this many bytes of log were applied since the last one; 0: not by bytes.
  * @param intervalNs     due this time after the last one, in nanoseconds; 0: not by time.
  * @param minEntries     least entries between two snapshots, except on request.
- * @param tailEntries    entries kept below a snapshot, so that a follower that is slightly behind needs no snapshot.
- * @param lagEntries     most entries kept below a snapshot for a follower that is further behind.
- * @param sliceLength    bytes of state written in one cycle at most.
+ * @param tailEntries    entries kept below a snapshot, so that a follower that is slightly behind needs no snapshot;
+ *                       or {@link #BY_BYTES}.
+ * @param lagEntries     most entries kept below a snapshot for a follower that is further behind; or {@link #BY_BYTES}.
+ * @param sliceLength    bytes of state written in one cycle, unless that cycle has applied much log.
  * @param logPercent     a snapshot by entries waits until the log since the last one has this percentage of the last
  *                       one's size, so that a large state is not written for a few entries; 0: at each multiple,
  *                       regardless of the cost.
  * @param minLogBytes    a snapshot by entries also waits for this many bytes of log, or for {@link #MIN_LOG_WAIT_NS} of
- *                       cluster time if the log grows more slowly; 0: it does not.
+ *                       cluster time if the log grows more slowly. It is 0 if a user has set the entries. Otherwise
+ *                       {@linkplain #isByBytes() bytes decide}.
  * @param maxLogBytes    after this many bytes of log since the last one the next one no longer waits.
  * @param bytesPerSecond bytes of state written in a second at most.
+ * @param segmentLength  the unit of the log that a small state keeps, in bytes; 0 unless {@link #adaptive}.
+ * @param leastBytesPerSecond the rate below which a snapshot does not give way to commands.
  */
 public record SnapshotPolicy(
     long entries,
@@ -30,15 +34,20 @@ public record SnapshotPolicy(
     int logPercent,
     long minLogBytes,
     long maxLogBytes,
-    long bytesPerSecond)
+    long bytesPerSecond,
+    long segmentLength,
+    long leastBytesPerSecond)
 {
+    /** In place of a number of entries that nobody has set: {@link Retention} decides. */
+    public static final long BY_BYTES = -1;
+
     /** Entries from one snapshot to the next by default, at least. */
     public static final long ENTRIES_DEFAULT = 10_000;
 
-    /** Entries kept below a snapshot by default. */
+    /** What a context reports as {@link #tailEntries()} if nobody has set them. */
     public static final long TAIL_ENTRIES_DEFAULT = 10_000;
 
-    /** Entries kept for a follower that is further behind by default. */
+    /** What a context reports as {@link #lagEntries()} if nobody has set them. */
     public static final long LAG_ENTRIES_DEFAULT = 100_000;
 
     /** Default of {@link #logPercent()}: snapshots then at most double the bytes written. */
@@ -51,29 +60,30 @@ public record SnapshotPolicy(
     public static final int MIN_LOG_BYTES_DEFAULT = 64 * 1024 * 1024;
     /** Entries that were applied within this time can be replayed in about as long, however slow each of them is. */
     public static final long MIN_LOG_WAIT_NS = 10_000_000_000L;
-    /** Default of {@link #maxLogBytes()}: 1 GiB. */
+    /** What a context reports as {@link #maxLogBytes()} if nobody has set them: 1 GiB. */
     public static final int MAX_LOG_BYTES_DEFAULT = 1024 * 1024 * 1024;
 
     /** Bytes of state in one cycle by default: some microseconds. */
     public static final int SLICE_LENGTH_DEFAULT = 16 * 1024;
 
-    /** Bytes of state written in a second by default: 32 MiB. */
+    /** A node's {@link #leastBytesPerSecond()}: 32 MiB. */
     public static final int WRITE_RATE_DEFAULT = 32 * 1024 * 1024;
 
     /** Greatest rate of writing. */
     public static final long MAX_WRITE_RATE = 1L << 31;
 
-    /** Bytes a second sent to one follower by default: 32 MiB. */
+    /** Bytes a second with which a backup is read by default: 32 MiB. */
     public static final int TRANSFER_RATE_DEFAULT = 32 * 1024 * 1024;
 
-    /** Snapshots on request only; the log is kept as by default. */
+    /** Snapshots on request only. */
     public static final SnapshotPolicy BY_HAND = new SnapshotPolicy(
         0, 0, 0, 0, TAIL_ENTRIES_DEFAULT, LAG_ENTRIES_DEFAULT, SLICE_LENGTH_DEFAULT);
 
     public SnapshotPolicy
     {
-        if (entries < 0 || bytes < 0 || intervalNs < 0 || minEntries < 0 || tailEntries < 0 ||
-            lagEntries < tailEntries || sliceLength < 1 || logPercent < 0 || logPercent > MAX_LOG_PERCENT ||
+        if (entries < 0 || bytes < 0 || intervalNs < 0 || minEntries < 0 || tailEntries < BY_BYTES ||
+            lagEntries < tailEntries && BY_BYTES != lagEntries || segmentLength < 0 || leastBytesPerSecond < 1 ||
+            sliceLength < 1 || logPercent < 0 || logPercent > MAX_LOG_PERCENT ||
             minLogBytes < 0 || maxLogBytes < 1 || bytesPerSecond < 1 || bytesPerSecond > MAX_WRITE_RATE)
         {
             throw new IllegalArgumentException("invalid policy for snapshots: entries " + entries + ", bytes " +
@@ -94,27 +104,46 @@ public record SnapshotPolicy(
         final int sliceLength)
     {
         this(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            0, 0, Long.MAX_VALUE, MAX_WRITE_RATE);
+            0, 0, Long.MAX_VALUE,
+            MAX_WRITE_RATE, 0, MAX_WRITE_RATE);
     }
 
     /** A copy in which a snapshot by entries waits until the log is long enough. */
     public SnapshotPolicy amortized(final int newLogPercent, final long newMaxLogBytes)
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            newLogPercent, minLogBytes, newMaxLogBytes, bytesPerSecond);
+            newLogPercent, minLogBytes, newMaxLogBytes, bytesPerSecond, segmentLength, leastBytesPerSecond);
     }
 
     /** A copy in which a busy log does not get a snapshot at each multiple, however small the state is. */
     public SnapshotPolicy sparing(final long newMinLogBytes)
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            logPercent, newMinLogBytes, maxLogBytes, bytesPerSecond);
+            logPercent, newMinLogBytes, maxLogBytes, bytesPerSecond, segmentLength, leastBytesPerSecond);
     }
 
     /** A copy with a limit of bytes a second. */
     public SnapshotPolicy paced(final long newBytesPerSecond)
     {
         return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
-            logPercent, minLogBytes, maxLogBytes, newBytesPerSecond);
+            logPercent, minLogBytes, maxLogBytes, newBytesPerSecond, segmentLength, leastBytesPerSecond);
+    }
+
+    /** A copy that adapts its rates to the load, and what it keeps to the followers and to the free space. */
+    public SnapshotPolicy adaptive(final long newSegmentLength, final long newLeastBytesPerSecond)
+    {
+        return new SnapshotPolicy(entries, bytes, intervalNs, minEntries, tailEntries, lagEntries, sliceLength,
+            logPercent, minLogBytes, maxLogBytes, bytesPerSecond, newSegmentLength, newLeastBytesPerSecond);
+    }
+
+    boolean isAdaptive()
+    {
+        return segmentLength > 0;
+    }
+
+    /** Whether the bytes of log and state decide when a snapshot is due, because nobody has set the entries. */
+    boolean isByBytes()
+    {
+        return entries > 0 && minLogBytes > 0;
     }
 }

@@ -1,47 +1,55 @@
 package io.ukehi.internal.replica;
 
 import io.ukehi.internal.consensus.Raft;
-import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.raft.EntryType;
-import io.ukehi.internal.raft.RaftListener;
 import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.snapshot.SnapshotManifest;
 import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.raft.Role;
-import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.function.LongPredicate;
+
 /**
- * Decides when a replica's next snapshot is due, and how long its writing waits for that of other members. Duty-cycle
- * thread.
+ * Decides when a replica's next snapshot is due. Duty-cycle thread.
  * <p>
- * Snapshots by entries depend on the index, the length and the cluster time of the log's entries, and the length of the
- * last snapshot, which are the same on all members. The distance between two snapshots is {@link
- * SnapshotPolicy#entries()} times a power of two, counted from the log's beginning. So members that took different
- * snapshots, because one was down or still writing, soon have common ones again.
+ * By default that is when the log since the last snapshot is as long as the state. So snapshots write no more than the
+ * log does, and a start replays about as much as it loads, at any size. A member with checks takes it at its <b>own
+ * time</b>.
+ * <p>
+ * Members without checks compare their snapshots, and need <b>common indexes</b>. These depend on the index, the length
+ * and the cluster time of the log's entries, and the length of the last snapshot, which are the same on all members.
+ * The distance between two snapshots is {@link SnapshotPolicy#entries()} times a power of two, counted from the log's
+ * beginning. So members that took different snapshots, because one was down or still writing, soon have common ones
+ * again. Long entries would fill the disk before such an index, and then a shorter step applies.
  */
 final class SnapshotSchedule
 {
     private static final long SECOND_NS = 1_000_000_000L;
 
-    /** Longest wait for one other member. */
-    private static final long MAX_TURN_NS = 60 * SECOND_NS;
-
-    /** Factor for the time of a snapshot at the highest rate, because a disk may be slower. */
-    private static final double TURN_FACTOR = 1.4;
+    /** No snapshot waits for a common index, or for the member to catch up, beyond this many intervals of log. */
+    static final int MAX_INTERVALS = 3;
+    private static final int SHORT_STEP_ENTRIES = 16;
+    /** A snapshot after fewer segments than this may free none. */
+    private static final int MIN_FREED_SEGMENTS = 2;
 
     /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
     private static final int COMMIT_TIMEOUTS = 20;
     private static final long MIN_RETRY_NS = SECOND_NS / 10;
+    private static final long MAX_RETRY_NS = 60 * SECOND_NS;
     private static final DirectBuffer NO_SESSIONS = new UnsafeBuffer(new byte[0]);
 
     private final SnapshotPolicy policy;
-    private final int memberId;
     private final LongPredicate isSkippedByLeader;
     /** Whether the next snapshot is due at once, regardless of the policy, because somebody waits for it. */
     boolean isRequested;
     boolean isCountingEntries = true;
+    boolean isAtOwnTime;
+    boolean isShortOfSpace;
+    /** Expected length of the next snapshot. */
+    long stateLength;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -51,11 +59,10 @@ final class SnapshotSchedule
     private long damagedSinceNs;
 
     /** @param isSkippedByLeader tells whether a leader skips snapshots of a length. */
-    SnapshotSchedule(final SnapshotPolicy policy, final int memberId, final LongPredicate isSkippedByLeader)
+    SnapshotSchedule(final SnapshotPolicy policy, final LongPredicate isSkippedByLeader)
     {
         this.isSkippedByLeader = isSkippedByLeader;
         this.policy = policy;
-        this.memberId = memberId;
     }
 
     /**
@@ -88,11 +95,76 @@ final class SnapshotSchedule
             return true;
         }
         final long bytes = appliedBytes - lastBytes;
-        final boolean isByEntries = isCountingEntries && policy.entries() > 0 && 0 == index % policy.entries() &&
-            isWorthIt(index, entries, bytes, null == newest ? 0 : wantedBytes(newest, bytes, clusterTimeNs));
+        final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
+            (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
+                isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
         final boolean isByBytes = policy.bytes() > 0 && bytes >= policy.bytes();
         final boolean isByTime = policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
-        return (isByEntries || isByBytes || isByTime) && entries >= policy.minEntries();
+        return (isByLog || isByBytes || isByTime) && entries >= policy.minEntries();
+    }
+
+    /** Whether a snapshot is due early, while the disk still has room for it. */
+    boolean isForSpace(final long appliedBytes)
+    {
+        return isShortOfSpace &&
+            appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), stateLength / 2);
+    }
+
+    private boolean isLongEnough(
+        final long entries, final long bytes, final SnapshotManifest newest, final long clusterTimeNs)
+    {
+        return bytes >= intervalBytes() || entries >= policy.entries() && bytes >= amortizingBytes() &&
+            (null == newest || clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS);
+    }
+
+    private boolean isCommon(
+        final long index, final long entries, final long appliedBytes, final SnapshotManifest newest,
+        final long clusterTimeNs)
+    {
+        final long bytes = appliedBytes - lastBytes;
+        final boolean isOverdue = policy.isByBytes() && hasIntervals(MAX_INTERVALS, appliedBytes) &&
+            (0 == index % SHORT_STEP_ENTRIES || isBeyondSteps(appliedBytes));
+        return isOverdue || 0 == index % policy.entries() &&
+            isWorthIt(index, entries, bytes, null == newest ? 0 : wantedBytes(newest, bytes, clusterTimeNs));
+    }
+
+    /** The next index at which a snapshot may be due, and no later one would do. */
+    long nextStop(final long index, final long appliedBytes)
+    {
+        if (0 == policy.entries() || isAtOwnTime || !isCountingEntries)
+        {
+            return Long.MAX_VALUE;
+        }
+        final long stop = (index / policy.entries() + 1) * policy.entries();
+        // A cycle applies a limited number of bytes, so the short steps need to begin only that much earlier.
+        final boolean isNear = policy.isByBytes() && !isBeyondSteps(appliedBytes) &&
+            hasIntervals(MAX_INTERVALS, appliedBytes + 2L * CommandApplier.MAX_BATCH_LENGTH);
+        return isNear ? Math.min(stop, (index / SHORT_STEP_ENTRIES + 1) * SHORT_STEP_ENTRIES) : stop;
+    }
+
+    /** Short steps cost throughput. So any index will do for a member that has passed several, as a leader may. */
+    private boolean isBeyondSteps(final long appliedBytes)
+    {
+        return hasIntervals(MAX_INTERVALS, appliedBytes - intervalBytes() / 4);
+    }
+
+    /** Bytes of a busy log from one snapshot to the next. */
+    long intervalBytes()
+    {
+        // A leader that skips several snapshots would keep as many times the least log.
+        final long least = isSkippedByLeader.test(stateLength) ? stateLength : policy.minLogBytes();
+        return Math.clamp(Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()), 1, policy.maxLogBytes());
+    }
+
+    private long amortizingBytes()
+    {
+        return (long)(stateLength / 100.0 * policy.logPercent());
+    }
+
+    /** Whether the log since the last snapshot has so many times {@link #intervalBytes()}. */
+    boolean hasIntervals(final int count, final long appliedBytes)
+    {
+        return (appliedBytes - lastBytes) / count >= intervalBytes();
     }
 
     /**
@@ -162,39 +234,8 @@ final class SnapshotSchedule
     void onBegun(final long appliedBytes, final long nowNs)
     {
         isRequested = false;
-        retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_TURN_NS);
+        retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
-    }
-
-    /**
-     * How long a frozen state waits before it is written, in nanoseconds. Members freeze their states at one index and
-     * write them one after the other, so that a majority always has its disks free for the log. The leader comes last.
-     *
-     * @param length expected length of the snapshot in bytes, about that of the last one.
-     */
-    long turnNs(final Raft raft, final long length)
-    {
-        if (isRequested)
-        {
-            return 0;
-        }
-        final long durationNs =
-            (long)Math.min(MAX_TURN_NS, TURN_FACTOR * SECOND_NS * length / policy.bytesPerSecond());
-        return rank(raft) * durationNs;
-    }
-
-    /** Number of members that write before this one. */
-    private int rank(final Raft raft)
-    {
-        final Configuration configuration = raft.configuration();
-        final int leaderId = raft.leaderId();
-        int rank = 0;
-        for (final int id : configuration.members())
-        {
-            final boolean isBefore = id < memberId && id != leaderId;
-            rank += memberId == leaderId && id != memberId || isBefore ? 1 : 0;
-        }
-        return RaftListener.NO_LEADER == leaderId ? 0 : rank;
     }
 }

@@ -43,6 +43,8 @@ public final class SnapshotOutput implements SnapshotJob
 
     /** Bytes that are written and fsynced at once. It is small, so that other fsyncs on this disk do not wait long. */
     private static final int STEP_LENGTH = 256 * 1024;
+    /** If more waits, so many steps share an fsync. Otherwise the latency of a disk would limit the rate. */
+    private static final int MAX_STEPS = 8;
 
     private final Storage storage;
     private final String stem;
@@ -281,9 +283,10 @@ public final class SnapshotOutput implements SnapshotJob
     private void begin()
     {
         ring = ChunkRing.of(chunkLength, ring);
+        deleteOtherTransfers();
         if (!isReceived)
         {
-            deleteFiles();
+            deleteFiles(stem);
             giveRoom();
             resumedChunks = 0;
             return;
@@ -295,13 +298,28 @@ public final class SnapshotOutput implements SnapshotJob
         }
         else
         {
-            deleteFiles();
+            deleteFiles(stem);
             SnapshotStore.writeManifest(storage, manifest, stem + SnapshotFiles.OFFER);
         }
         // Set before the duty cycle may store. Existing chunks count as stored, and there is nothing to write yet.
         storedChunks = writtenChunks;
         giveRoom();
         resumedChunks = writtenChunks;
+    }
+
+    /** Members take their snapshots at different indexes, so the next leader seldom continues a transfer. */
+    private void deleteOtherTransfers()
+    {
+        for (final String name : storage.list())
+        {
+            final String other = SnapshotFiles.stemOf(name);
+            if (SnapshotFiles.isOurs(name) && name.endsWith(SnapshotFiles.OFFER) &&
+                (isReceived ? !other.equals(stem) : other.compareTo(stem) < 0) &&
+                !storage.exists(other + SnapshotFiles.MANIFEST))
+            {
+                deleteFiles(other);
+            }
+        }
     }
 
     /** The duty cycle may reuse the memory of written chunks. */
@@ -377,10 +395,11 @@ public final class SnapshotOutput implements SnapshotJob
             return 0;
         }
         final int number = SnapshotFiles.partOf(writtenChunks, chunkLength);
+        final int step = Math.max(1, STEP_LENGTH / chunkLength);
         final int wanted = Math.min(
             SnapshotFiles.firstChunkOf(number + 1, chunkLength),
-            writtenChunks + Math.min(ring.inRow(writtenChunks), Math.max(1, STEP_LENGTH / chunkLength)));
-        if (to < wanted && !isReceived && !isFinished)
+            writtenChunks + Math.min(ring.inRow(writtenChunks), Math.min(ring.capacity / 2, MAX_STEPS * step)));
+        if (to < Math.min(wanted, writtenChunks + step) && !isReceived && !isFinished)
         {
             // Received chunks would be lost with the process, so they are written at once. A snapshot that is being
             // taken would be lost anyway.
@@ -433,17 +452,17 @@ public final class SnapshotOutput implements SnapshotJob
         release();
         if (isDeleted)
         {
-            deleteFiles();
+            deleteFiles(stem);
         }
         outcome = how;
     }
 
-    private void deleteFiles()
+    private void deleteFiles(final String ofStem)
     {
         // Keeps a manifest, which would belong to a complete snapshot of the same index.
         for (final String name : storage.list())
         {
-            if (name.startsWith(stem + '.') && !name.endsWith(SnapshotFiles.MANIFEST))
+            if (name.startsWith(ofStem + '.') && !name.endsWith(SnapshotFiles.MANIFEST))
             {
                 storage.delete(name);
             }

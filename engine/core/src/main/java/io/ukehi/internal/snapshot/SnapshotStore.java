@@ -25,7 +25,7 @@ public final class SnapshotStore
 {
     private final Storage storage;
     private final SnapshotConfig config;
-    private final SnapshotWorker worker = new SnapshotWorker();
+    private final SnapshotWorker worker;
     /** The newest last. */
     private final List<SnapshotManifest> snapshots = new ArrayList<>();
     private final List<SnapshotHold> uses = new ArrayList<>();
@@ -42,6 +42,7 @@ public final class SnapshotStore
     {
         this.storage = storage;
         this.config = config;
+        this.worker = new SnapshotWorker(storage);
     }
 
     /**
@@ -224,6 +225,12 @@ public final class SnapshotStore
         errors = handler;
     }
 
+    /** Bytes that the disk had free when the helper last looked, which it does after each call. */
+    public long freeLength()
+    {
+        return worker.freeLength();
+    }
+
     /** Whether the directory has this snapshot. */
     public boolean has(final SnapshotManifest manifest)
     {
@@ -376,7 +383,7 @@ public final class SnapshotStore
             }
             wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
         }
-        removeOldest();
+        removeOldest(config.retention(), Long.MAX_VALUE, 0);
         return ended;
     }
 
@@ -399,13 +406,23 @@ public final class SnapshotStore
         }
     }
 
-    /** A snapshot in use stays. It does not keep younger ones, since it may be in use for long. */
-    private void removeOldest()
+    /** Unless a user has set their number, removes the long snapshots before an index, except the newest one. */
+    public void removeOlder(final long index, final long keptLength)
     {
-        for (int i = 0; i < snapshots.size() - config.retention();)
+        if (!config.isRetentionSet())
+        {
+            removeOldest(1, index, keptLength);
+        }
+    }
+
+    /** A snapshot in use stays. It does not keep younger ones, since it may be in use for long. */
+    private void removeOldest(final int keptCount, final long keptIndex, final long keptLength)
+    {
+        for (int i = 0; i < snapshots.size() - keptCount;)
         {
             final SnapshotManifest old = snapshots.get(i);
-            if (uses.stream().anyMatch(use -> old == use.manifest()))
+            if (old.index() >= keptIndex || old.contentLength() < keptLength ||
+                uses.stream().anyMatch(use -> old == use.manifest()))
             {
                 i++;
             }

@@ -1,10 +1,12 @@
 package io.ukehi.internal.snapshot;
 
+import io.ukehi.internal.storage.Storage;
 import io.ukehi.log.StorageException;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Does the disk work of snapshots on a separate thread. On the log's flusher it would delay fsyncs of the log, and thus
@@ -19,7 +21,22 @@ public final class SnapshotWorker implements Agent
 
     private final OneToOneConcurrentArrayQueue<SnapshotJob> handedOver = new OneToOneConcurrentArrayQueue<>(CAPACITY);
     private final List<SnapshotJob> jobs = new ArrayList<>();
+    private final Storage storage;
     private volatile Throwable failure;
+    private volatile boolean isSpaceAsked;
+    private volatile long freeLength = Long.MAX_VALUE;
+
+    SnapshotWorker(final Storage storage)
+    {
+        this.storage = storage;
+    }
+
+    /** Duty-cycle thread. Returns the last measurement of the disk's free bytes, and asks for another one. */
+    long freeLength()
+    {
+        isSpaceAsked = true;
+        return freeLength;
+    }
 
     /** Duty-cycle thread. Adds a job; returns false if the queue is full. */
     boolean submit(final SnapshotJob job)
@@ -57,6 +74,11 @@ public final class SnapshotWorker implements Agent
 
     private int doJobs()
     {
+        if (isSpaceAsked)
+        {
+            isSpaceAsked = false;
+            freeLength = storage.freeLength();
+        }
         handedOver.drainTo(jobs, CAPACITY);
         int workCount = 0;
         for (int i = jobs.size() - 1; i >= 0; i--)

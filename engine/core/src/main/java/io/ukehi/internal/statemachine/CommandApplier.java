@@ -52,6 +52,9 @@ public final class CommandApplier
     /** Result of {@link #query}: the state machine answers no queries. */
     public static final int UNSUPPORTED = -1;
 
+    /** A call of {@link #apply} begins no further run after so many bytes, so that long entries make no long cycle. */
+    public static final int MAX_BATCH_LENGTH = 4 * 1024 * 1024;
+
     /**
      * Bytes of the log that are checked before they are applied. Nothing is copied; the limit keeps them in the
      * CPU's cache.
@@ -279,7 +282,8 @@ public final class CommandApplier
         state.isBlocked = true;
         isWaitingForRepair = false;
         timersLeft = maxEntries;
-        while (state.index < toIndex && !isWaitingForRepair && timersLeft > 0)
+        final long bytesLimit = appliedBytes + MAX_BATCH_LENGTH;
+        while (state.index < toIndex && !isWaitingForRepair && timersLeft > 0 && appliedBytes < bytesLimit)
         {
             applyRun(toIndex);
         }

@@ -4,19 +4,22 @@ import io.ukehi.internal.os.FileErrors;
 import io.ukehi.internal.os.LockedFile;
 import io.ukehi.log.StorageException;
 import io.ukehi.log.StorageFullException;
+import org.agrona.CloseHelper;
+
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
 
 /**
  * A {@link Storage} on a directory of a local file system. Holds a lock on the directory for as long as it is open, so
@@ -30,6 +33,7 @@ public final class FileStorage implements Storage
         "data directory with all its files (chown -R)";
 
     private final Path directory;
+    private final File directoryFile;
     private final FileChannel directoryChannel;
     private final LockedFile lock;
     private final StagingPool staging;
@@ -37,6 +41,7 @@ public final class FileStorage implements Storage
     private FileStorage(final Path directory, final FileChannel directoryChannel, final LockedFile lock)
     {
         this.directory = directory;
+        this.directoryFile = directory.toFile();
         this.directoryChannel = directoryChannel;
         this.lock = lock;
         this.staging = new StagingPool(directory);
@@ -132,6 +137,21 @@ public final class FileStorage implements Storage
     public String[] list()
     {
         return list(directory);
+    }
+
+    /** A large snapshot has thousands of files, so the list would take long. An error does not mean "no". */
+    @Override
+    public boolean exists(final String name)
+    {
+        return !Files.notExists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public long freeLength()
+    {
+        // Both are 0 after an error, and on a file system that does not count its blocks.
+        final long length = directoryFile.getUsableSpace();
+        return 0 == length && 0 == directoryFile.getTotalSpace() ? Long.MAX_VALUE : length;
     }
 
     /** Names of the files in a directory, sorted. */

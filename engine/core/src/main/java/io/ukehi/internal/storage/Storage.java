@@ -114,6 +114,12 @@ public interface Storage extends AutoCloseable
         return create(to, length, mapping);
     }
 
+    /** Bytes that the disk has free; {@link Long#MAX_VALUE} if it does not say. This may wait for the disk. */
+    default long freeLength()
+    {
+        return Long.MAX_VALUE;
+    }
+
     /** Makes all earlier creations, renames and deletions durable. */
     void fsyncDirectory();
 

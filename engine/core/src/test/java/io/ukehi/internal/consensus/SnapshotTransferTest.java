@@ -386,7 +386,7 @@ class SnapshotTransferTest
             solo.accept(3, 0, ++heartbeat, 1, 0);
         }
         assertEquals("", disk.done);
-        assertEquals(8, solo.raft.neededFrom(100));
+        assertEquals(8, solo.raft.neededFrom(100, 100));
         for (int i = 0; i < 8 && disk.done.isEmpty(); i++)
         {
             solo.pass(SoloRaft.HEARTBEAT_NS);

@@ -494,4 +494,11 @@ public final class InMemoryLog extends FaultyLog
         }
         return 1;
     }
+
+    /** This log is one segment. */
+    @Override
+    public long indexBefore(final long index, final long bytes)
+    {
+        return firstIndex;
+    }
 }

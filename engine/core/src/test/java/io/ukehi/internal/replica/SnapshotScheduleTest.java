@@ -40,7 +40,8 @@ class SnapshotScheduleTest
 
         Member(final SnapshotPolicy policy, final long length)
         {
-            this.schedule = new SnapshotSchedule(policy, 1, ignored -> isSkippedByLeader);
+            this.schedule = new SnapshotSchedule(policy, ignored -> isSkippedByLeader);
+            schedule.stateLength = length;
             this.length = length;
         }
 

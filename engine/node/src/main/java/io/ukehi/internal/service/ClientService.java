@@ -329,6 +329,8 @@ public final class ClientService implements ClientHandler
             .differentIndex(replica.checks().differentIndex())
             .undecidedIndex(replica.checks().undecidedIndex())
             .differenceCount(replica.checks().stateDifferenceCount())
+            .lagEntries(replica.catchUp().entries())
+            .catchUpSeconds(replica.catchUp().seconds())
             .clusterTimeNs(Role.LEADER == raft.role() && log.lastIndex() > 0 ? raft.clusterTimeNs() : 0);
     }
 }

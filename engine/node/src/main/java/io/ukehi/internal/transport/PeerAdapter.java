@@ -522,6 +522,8 @@ public final class PeerAdapter implements FragmentHandler
         said.maxCommandLength = hasRunId ? introduction.maxCommandLength() : 0;
         said.rulesVersion = hasRunId ? introduction.rulesVersion() : 0;
         said.lowestRulesVersion = lowestRulesVersion();
+        said.isOccupied = envelope.version() >= IntroductionDecoder.isOccupiedSinceVersion() &&
+            Flag.YES.value() == introduction.isOccupiedRaw();
         said.isDiskFull = hasRunId && Flag.YES.value() == introduction.isDiskFullRaw();
         said.isNew = hasRunId && Flag.YES.value() == introduction.isNewRaw();
         said.isClaimed = hasRunId && Flag.YES.value() == introduction.isClaimedRaw();

@@ -277,7 +277,8 @@ public final class PeerPublisher implements PeerSender
             .replyCapacity(of.replyCapacity)
             .keyCapacity(of.keyCapacity)
             .keyRetentionNs(of.keyRetentionNs)
-            .lowestRulesVersion(of.lowestRulesVersion);
+            .lowestRulesVersion(of.lowestRulesVersion)
+            .isOccupied(flag(of.isOccupied));
         final int length = HEADER_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         seal.seal(buffer, 0, length, of.address, 0, addressLength);
         return link.offer(toId, PeerLink.Lane.CONTROL, buffer, 0, length, of.address, 0, addressLength);

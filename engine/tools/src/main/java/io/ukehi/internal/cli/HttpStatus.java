@@ -2,6 +2,7 @@ package io.ukehi.internal.cli;
 
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.MemberChecks;
+import io.ukehi.client.MemberLag;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
@@ -12,6 +13,8 @@ import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.client.ClusterIdentities;
 import io.ukehi.internal.http.StatusRequest;
 import io.ukehi.raft.MemberState;
+import org.json.JSONObject;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -24,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.json.JSONObject;
 
 /**
  * Asks the members' HTTP endpoints for their status. An endpoint has the number of the client port, unless it is set to
@@ -156,6 +158,7 @@ final class HttpStatus
             "rulesVersionHeld", versions.isHeld() ? 1 : 0, "lowestRulesVersion", versions.lowest(),
             "highestRulesVersion", versions.highest(), "checkedIndex", checks.checkedIndex(),
             "differentIndex", checks.differentIndex(), "undecidedIndex", checks.undecidedIndex(),
+            "lagEntries", member.lag().entries(), "catchUpSeconds", member.lag().seconds(),
             "stateDifferenceCount", checks.differenceCount());
     }
 
@@ -204,7 +207,8 @@ final class HttpStatus
                     values.optInt("lowestRulesVersion", -1), values.optInt("highestRulesVersion", -1)),
                 new MemberChecks(
                     values.optLong("checkedIndex"), values.optLong("differentIndex"), values.optLong("undecidedIndex"),
-                    values.optLong("stateDifferenceCount")));
+                    values.optLong("stateDifferenceCount")),
+                new MemberLag(values.optLong("lagEntries"), values.optLong("catchUpSeconds")));
         }
     }
 }

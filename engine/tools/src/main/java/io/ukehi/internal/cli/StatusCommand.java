@@ -3,12 +3,15 @@ package io.ukehi.internal.cli;
 import io.ukehi.client.ClientContext;
 import io.ukehi.client.ClusterStatus;
 import io.ukehi.client.MemberChecks;
+import io.ukehi.client.MemberLag;
 import io.ukehi.client.MemberSnapshots;
 import io.ukehi.client.MemberStatus;
 import io.ukehi.client.MemberVersions;
 import io.ukehi.internal.cli.common.ClusterCommand;
 import io.ukehi.internal.cli.common.Output;
 import io.ukehi.internal.events.VersionText;
+import picocli.CommandLine.Command;
+
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
 
 /** {@code ukehi status}: asks each member for its status, whether it leads or not. */
 @Command(
@@ -126,6 +128,7 @@ final class StatusCommand extends ClusterCommand
                 "doubt cannot become a majority, see \"ukehi recover-quorum --help\".");
         }
         status.members().forEach(StatusCommand::printSnapshots);
+        status.members().forEach(StatusCommand::printLag);
         for (final int silent : status.silent())
         {
             System.out.printf("%6d  does not answer%n", silent);
@@ -218,6 +221,19 @@ final class StatusCommand extends ClusterCommand
         printTask(member, "takes a snapshot, %d KiB written", Math.floorDiv(snapshots.takenBytes(), 1024));
         printTask(member, "sends a snapshot, %d %% done", snapshots.sentPercent());
         printTask(member, "receives a snapshot, %d %% done", snapshots.receivedPercent());
+    }
+
+    private static void printLag(final MemberStatus member)
+    {
+        final MemberLag lag = member.lag();
+        if (lag.entries() > 0)
+        {
+            final boolean isAtSnapshot =
+                Math.max(member.snapshots().loadedPercent(), member.snapshots().receivedPercent()) >= 0;
+            System.out.printf("%6d  is %d entries behind, and %s%n", member.nodeId(), lag.entries(),
+                lag.seconds() < 0 ? "has not come closer in the last second" :
+                "needs about " + lag.seconds() + " s " + (isAtSnapshot ? "for the snapshot" : "to catch up"));
+        }
     }
 
     private static void printTask(final MemberStatus member, final String task, final long progress)

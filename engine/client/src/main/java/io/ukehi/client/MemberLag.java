@@ -1,0 +1,15 @@
+package io.ukehi.client;
+
+/**
+ * How far a member's state is behind, as far as the member has heard from a leader. Under load every member lacks some
+ * entries, so it counts as behind only if it lacks some that were committed a second ago.
+ *
+ * @param entries the committed entries that its state lacks; 0 unless it is behind.
+ * @param seconds about how long it needs for them, or for the snapshot that it receives or loads first; 0 unless it is
+ *                behind; -1 if it has only begun, or does not come closer.
+ */
+public record MemberLag(long entries, long seconds)
+{
+    /** The lag of a member that is up to date, or that runs 0.4.0 or before and does not say. */
+    public static final MemberLag NONE = new MemberLag(0, 0);
+}

@@ -1,0 +1,114 @@
+package io.ukehi.internal.replica;
+
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.RaftLog;
+import io.ukehi.internal.snapshot.SnapshotManifest;
+import io.ukehi.internal.snapshot.SnapshotStore;
+import io.ukehi.raft.Role;
+
+/**
+ * Decides what stays on the disk below the newest snapshot. A start needs none of it, so its limits follow from what
+ * it saves others:
+ * <ul>
+ *   <li>Every member keeps a short tail of log, for subscribers, and for followers in case it becomes the leader.</li>
+ *   <li>A leader keeps log for an absent member up to the length of the snapshot, which it would send otherwise. For
+ *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
+ *   <li>An older snapshot stays while it is short, or the log continues it.</li>
+ * </ul>
+ * A member that is short of space keeps only what answering members need, and on a full disk not even that. What a
+ * user has set stays in any case. Duty-cycle thread.
+ */
+final class Retention
+{
+    private static final long INTERVAL_NS = 100_000_000L;
+    private static final int TAIL_DIVISOR = 16;
+    private static final int MIN_LAG_SEGMENTS = 8;
+    /** The log needs this much room while a short snapshot is written and checked. */
+    private static final int RESERVE_SEGMENTS = 8;
+    private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
+
+    private final SnapshotPolicy policy;
+    private final SnapshotStore store;
+    private final RaftLog log;
+    private boolean hasLooked;
+    private long lookedNs;
+    /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
+    private long keptFrom;
+    private boolean isShortOfSpace;
+
+    Retention(final SnapshotPolicy policy, final SnapshotStore store, final RaftLog log)
+    {
+        this.policy = policy;
+        this.store = store;
+        this.log = log;
+    }
+
+    /** Whether the disk may have no room for the next snapshot and the log that accrues while it is written. */
+    boolean isShortOfSpace()
+    {
+        return isShortOfSpace;
+    }
+
+    /** @param stateLength expected length of the next snapshot. */
+    void onCycle(final Raft raft, final long appliedIndex, final long stateLength, final long nowNs)
+    {
+        if (hasLooked && nowNs - lookedNs < INTERVAL_NS)
+        {
+            return;
+        }
+        hasLooked = true;
+        lookedNs = nowNs;
+        isShortOfSpace = policy.isAdaptive() &&
+            (log.isFull() || store.freeLength() < 1.5 * stateLength + RESERVE_SEGMENTS * policy.segmentLength());
+        // A received snapshot is in the store before it has replaced the state.
+        if (null == store.newest() || store.newest().index() > appliedIndex || store.isNewestDamaged())
+        {
+            return;
+        }
+        // A former leader keeps what it has kept, because it may lead again.
+        if (isShortOfSpace || policy.isAdaptive() && Role.LEADER == raft.role())
+        {
+            keptFrom = keepFrom(raft);
+        }
+        removeNeedless();
+    }
+
+    /** A snapshot of this member's state has become durable. */
+    void onTaken(final Raft raft)
+    {
+        keptFrom = keepFrom(raft);
+        removeNeedless();
+    }
+
+    private void removeNeedless()
+    {
+        if (keptFrom > log.firstIndex())
+        {
+            log.purgeTo(keptFrom);
+        }
+        store.removeOlder(
+            isShortOfSpace ? Long.MAX_VALUE : log.firstIndex() - 1,
+            isShortOfSpace ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
+    }
+
+    private long keepFrom(final Raft raft)
+    {
+        final SnapshotManifest newest = store.newest();
+        final long tail = Math.max(policy.segmentLength(), newest.contentLength() / TAIL_DIVISOR);
+        final long lag = Math.max(MIN_LAG_SEGMENTS * policy.segmentLength(), newest.contentLength());
+        final long tailFrom = below(policy.tailEntries(), isShortOfSpace ? 0 : tail);
+        if (log.isFull() && SnapshotPolicy.BY_BYTES == policy.lagEntries())
+        {
+            return tailFrom;
+        }
+        return Math.min(tailFrom, raft.neededFrom(
+            below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
+    }
+
+    /** The index that lies so many entries below the newest snapshot's end, or so many bytes if nobody has set them. */
+    private long below(final long entries, final long bytes)
+    {
+        final long end = store.newest().index() + 1;
+        return SnapshotPolicy.BY_BYTES == entries ? log.indexBefore(end, bytes) : end - entries;
+    }
+}
