@@ -377,6 +377,12 @@ final class ObservedLog implements RaftLog
     }
 
     @Override
+    public long nextNoted(final long index)
+    {
+        return log.nextNoted(index);
+    }
+
+    @Override
     public long purgeTo(final long index)
     {
         Violation.check(index <= node.snapshotIndex() + 1,

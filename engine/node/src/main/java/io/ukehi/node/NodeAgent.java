@@ -40,6 +40,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
     private static final int COMMAND_LIMIT = 256;
     private static final long CLOCK_TOLERANCE_MS = 2;
 
+    private static final long RECOVERY_CYCLE_NS = 5_000_000L;
     private static final long MIN_SLEEP_NS = 1_000_000L;
     private static final long WAKE_SLACK_NS = 10_000_000L;
 
@@ -212,7 +213,7 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
         workCount += readPeers.run(nowNs);
         workCount += readClients.run(nowNs);
         workCount += serveProgram.run(nowNs);
-        workCount += runReplica.run(nowNs);
+        workCount += replica.isRecovering() ? recover(nowNs) : runReplica.run(nowNs);
         commands.doTimeouts(Role.LEADER == raft.role(), nowNs);
         final int backgroundWork = replica.doBackgroundWork();
         hasBackgroundWork = backgroundWork >= 0;
@@ -235,6 +236,23 @@ final class NodeAgent implements InvokedCycle.Cycle, CommandWatch.Watched
             // Messages are sent now, not when it is this node's turn again.
             driver.flush();
         }
+        return workCount;
+    }
+
+    /**
+     * Loads and replays in long cycles, since nobody waits for this node yet. After thousands of short ones the JIT
+     * would compile the rest of the cycle first, and for a case that never comes again.
+     */
+    private int recover(final long nowNs)
+    {
+        int workCount = 0;
+        int work;
+        do
+        {
+            work = runReplica.run(nowNs);
+            workCount += work;
+        }
+        while (work > 0 && clock.nanoTime() - nowNs < RECOVERY_CYCLE_NS);
         return workCount;
     }
 

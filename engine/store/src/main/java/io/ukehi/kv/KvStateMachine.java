@@ -286,6 +286,7 @@ public final class KvStateMachine implements StateMachine
     {
         walk.forget();
         arena.clear();
+        arena.beginLoading(capacity);
         tree.reset();
         locks.reset();
         expiry.reset();
@@ -310,6 +311,7 @@ public final class KvStateMachine implements StateMachine
             @Override
             public void onEnd()
             {
+                arena.endLoading();
                 expiry.onLoaded();
             }
         };

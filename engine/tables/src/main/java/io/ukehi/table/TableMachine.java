@@ -574,6 +574,7 @@ public abstract class TableMachine implements StateMachine
         tables.access.nextPeriod();
         fills.onLoadSnapshot();
         final SnapshotLoader loader = new TableSnapshot.Loader(tables);
+        tables.arena.beginLoading(capacity);
         tables.access.handOver();
         return loader;
     }

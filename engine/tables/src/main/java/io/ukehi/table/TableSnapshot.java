@@ -180,6 +180,7 @@ final class TableSnapshot implements SnapshotTask
         @Override
         public void onEnd()
         {
+            tables.arena.endLoading();
             if (!hasHead)
             {
                 throw notOfTables();

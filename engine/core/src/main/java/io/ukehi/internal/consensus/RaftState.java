@@ -32,7 +32,7 @@ import io.ukehi.raft.Role;
  */
 final class RaftState
 {
-    private static final int SCAN_LENGTH = 1024 * 1024;
+    private static final int SCAN_LENGTH = 64 * 1024;
 
     final int nodeId;
     final RaftConfig config;
@@ -141,12 +141,12 @@ final class RaftState
     private void readConfigurations(final long fromIndex)
     {
         final EntryCursor entries = log.newCursor();
-        long index = fromIndex;
+        long index = log.nextNoted(fromIndex);
         while (index <= log.lastIndex())
         {
             final int length = log.read(index, log.lastIndex(), SCAN_LENGTH, entries);
             Invariant.check(length > 0, "what the log holds can be read", index);
-            index += entries.count();
+            index = log.nextNoted(index + entries.count());
             while (entries.next())
             {
                 onEntry(entries);

@@ -1,5 +1,6 @@
 package io.ukehi.internal.log;
 
+import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.SegmentFiles;
 import io.ukehi.internal.segment.SegmentScan;
@@ -8,9 +9,10 @@ import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.Durability;
 import io.ukehi.log.RecoveryCase;
 import io.ukehi.log.WalFault;
+import org.agrona.CloseHelper;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.CloseHelper;
 
 /**
  * The log in a data directory, as a start finds it. It follows the entries to their end, and changes nothing.
@@ -127,7 +129,12 @@ final class FoundLog implements AutoCloseable
                 crc = tail.crc();
             }
             terms.onAppend(tail.index(), tail.term());
-            segment.onAppended(scan.end() - segment.end);
+            final int position = segment.end;
+            segment.onAppended(scan.end() - position);
+            if (null == older)
+            {
+                segment.onScanned(EntryFrame.type(segment.buffer(), position));
+            }
         }
     }
 

@@ -1,13 +1,16 @@
 package io.ukehi.internal.log;
 
 import io.ukehi.internal.assertion.Invariant;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.segment.EntryFrame;
 import io.ukehi.internal.segment.LogTail;
 import io.ukehi.internal.segment.OlderFrame;
 import io.ukehi.internal.segment.SegmentHeader;
 import io.ukehi.internal.storage.StorageFile;
-import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * One file of the log: header, frames, zeros. It remembers the position of every 1024th entry. Readers usually continue
@@ -44,6 +47,9 @@ final class LogSegment
     private StorageFile file;
     private UnsafeBuffer buffer;
     private int[] positions = new int[INITIAL_POSITIONS];
+    /** Recovery has seen the entries up to this one. A bit is set for each remembered position with a noted one. */
+    private long scannedIndex;
+    private final BitSet noted = new BitSet(0);
 
     LogSegment(final long sequence, final StorageFile file, final boolean isWritable)
     {
@@ -65,6 +71,7 @@ final class LogSegment
         firstIndex = entryBefore.index() + 1;
         lastIndex = entryBefore.index();
         basePosition = newBasePosition;
+        scannedIndex = 0;
         end = null == older ? SegmentHeader.LENGTH : OlderFrame.FILE_HEADER_LENGTH;
     }
 
@@ -94,6 +101,27 @@ final class LogSegment
             positions[i] = end;
         }
         end += alignedLength;
+    }
+
+    /** Recovery has found the last entry. It tells the type, so that a start need not read the log once more. */
+    void onScanned(final int type)
+    {
+        scannedIndex = lastIndex;
+        if (EntryType.isNoted(type))
+        {
+            noted.set((int)(lastIndex - firstIndex >> SPARSE_SHIFT));
+        }
+    }
+
+    /** The first entry, from this one on, that may be noted; at most the one after the last. */
+    long nextNoted(final long index)
+    {
+        if (index > scannedIndex)
+        {
+            return index;
+        }
+        final long next = noted.nextSetBit((int)(index - firstIndex >> SPARSE_SHIFT));
+        return next < 0 ? scannedIndex + 1 : Math.max(index, firstIndex + (next << SPARSE_SHIFT));
     }
 
     /** Position of an entry's frame; {@link #end} for the one after the last. */
@@ -137,6 +165,7 @@ final class LogSegment
         final int oldEnd = end;
         end = newEnd;
         lastIndex = index - 1;
+        scannedIndex = 0;
         buffer.setMemory(end, oldEnd - end, (byte)0);
         return oldEnd - end;
     }

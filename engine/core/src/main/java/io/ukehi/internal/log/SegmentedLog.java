@@ -402,6 +402,12 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         return chain.indexBefore(index, bytes);
     }
 
+    @Override
+    public long nextNoted(final long index)
+    {
+        return chain.holding(index).nextNoted(index);
+    }
+
     /** Gives up whole segments. The flusher deletes their files, the oldest first, so that a crash leaves no gap. */
     @Override
     public long purgeTo(final long index)

@@ -73,6 +73,12 @@ public final class EntryType
     {
     }
 
+    /** Whether entries of a type take effect when they come into the log, and not only when they are applied. */
+    public static boolean isNoted(final int type)
+    {
+        return CONFIGURATION == type || CHECK_RESULT == type || FAILURE == type;
+    }
+
     /** Whether entries of a type only tell about other entries. They change no state, and let no time pass. */
     public static boolean isOfChecks(final int type)
     {

@@ -118,6 +118,12 @@ public interface RaftLog
      */
     long purgeTo(long index);
 
+    /** Skips entries, from this one on, that are known not to be {@linkplain EntryType#isNoted noted}. */
+    default long nextNoted(final long index)
+    {
+        return index;
+    }
+
     /**
      * An entry that lies so many bytes before another one, give or take a segment; the first entry if the log is
      * shorter.

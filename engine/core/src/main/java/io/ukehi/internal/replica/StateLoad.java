@@ -35,6 +35,7 @@ final class StateLoad
     private boolean isPatient = true;
     private boolean isWaiting;
     private long waitingSinceNs;
+    private int waitsAtOneTime;
 
     StateLoad(final CommandApplier applier, final SnapshotInput input)
     {
@@ -74,7 +75,8 @@ final class StateLoad
         isWaiting = isPatient && !isLoaderReady();
         waitingSinceNs = wasWaiting ? waitingSinceNs : nowNs;
         // A clock that stands still, as the test kit's does, would never end the wait.
-        isPatient &= !isWaiting || !wasWaiting || nowNs != waitingSinceNs && nowNs - waitingSinceNs < PATIENCE_NS;
+        waitsAtOneTime = wasWaiting && nowNs == waitingSinceNs ? waitsAtOneTime + 1 : 0;
+        isPatient &= !isWaiting || waitsAtOneTime < 2 && nowNs - waitingSinceNs < PATIENCE_NS;
         return isWaiting && isPatient;
     }
 

@@ -14,7 +14,8 @@ import org.agrona.DirectBuffer;
  */
 public final class SnapshotInput extends SnapshotHold implements SnapshotJob
 {
-    private static final int AHEAD_LENGTH = 4 * 1024 * 1024;
+    /** As long as a part, so that the next one is read while the present one is used. */
+    private static final int AHEAD_LENGTH = 16 * 1024 * 1024;
     private static final int STEP_LENGTH = 256 * 1024;
 
     private final Crc32c crc = new Crc32c();

@@ -4,6 +4,12 @@ import io.ukehi.internal.checksum.Crc32c;
 import io.ukehi.internal.storage.Storage;
 import io.ukehi.internal.storage.StorageFile;
 import io.ukehi.log.StorageFullException;
+import org.agrona.BufferUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 
 /**
  * The snapshots in a directory. A snapshot exists if its manifest does. The manifest gets its name after all other
@@ -144,6 +148,20 @@ public final class SnapshotStore
 
     private boolean isValid(final SnapshotManifest manifest)
     {
+        // One chunk at a time stays in the CPU's cache, and a whole part would not.
+        final ByteBuffer bytes = ByteBuffer.allocateDirect(manifest.chunkLength());
+        try
+        {
+            return isValid(manifest, new UnsafeBuffer(bytes));
+        }
+        finally
+        {
+            BufferUtil.free(bytes);
+        }
+    }
+
+    private boolean isValid(final SnapshotManifest manifest, final UnsafeBuffer room)
+    {
         final Crc32c crc = new Crc32c();
         final ContentCrc content = new ContentCrc();
         final String stem = SnapshotFiles.stem(manifest);
@@ -160,11 +178,12 @@ public final class SnapshotStore
             {
                 for (; chunk < Math.min(part.end(), manifest.chunkCount()); chunk++)
                 {
-                    if (!part.isValid(crc, manifest.index(), manifest.term(), chunk))
+                    part.file().read(part.offset(chunk), room.byteBuffer().clear());
+                    if (!SnapshotChunk.isValid(crc, room, 0, room.capacity(), manifest.index(), manifest.term(), chunk))
                     {
                         return false;
                     }
-                    content.add(part.crc(chunk));
+                    content.add(SnapshotChunk.crc(room, 0));
                 }
             }
         }

@@ -74,6 +74,10 @@ public final class Arena
     /** What it counts in moved bytes to take a block out of its list. A chunk then costs at most half of its length. */
     private static final int UNLISTING_COST = MIN_BLOCK_LENGTH / 2;
 
+    /** While a snapshot is loaded, the arena grows by this part of its chunks at a time, and by so many at most. */
+    private static final int GROWTH_DIVISOR = 8;
+    private static final int MAX_GROWTH_CHUNKS = 16;
+
     private final ChunksAhead memory = new ChunksAhead();
     private final IntArrayList spares = new IntArrayList();
     private final long[] freeHeads = new long[CLASS_COUNT];
@@ -98,6 +102,8 @@ public final class Arena
     /** The free blocks of that chunk below this address are in no list. Nothing moves before that is true of all. */
     private long unlistedLimit = NULL;
     private long bytesToMove = 0;
+    /** The arena grows by several chunks at a time while it has fewer bytes than this. */
+    private long quickGrowthLimit = 0;
 
     /**
      * Allocates a block with undefined content.
@@ -347,6 +353,22 @@ public final class Arena
     }
 
     /**
+     * Grows in longer steps until {@link #endLoading()}. The operating system can give them huge pages, and the thread
+     * that prepares them runs without pauses.
+     *
+     * @param stateCapacity the limit of the state. Memory for twice as much is planned, so the steps stay within it.
+     */
+    public void beginLoading(final long stateCapacity)
+    {
+        quickGrowthLimit = (long)(1.5 * stateCapacity);
+    }
+
+    public void endLoading()
+    {
+        quickGrowthLimit = 0;
+    }
+
+    /**
      * Returns all memory. Later calls fail with a null pointer, so they cannot reach memory that has another use by
      * then.
      */
@@ -355,8 +377,12 @@ public final class Arena
         for (int i = 1; i <= chunkCount; i++)
         {
             final ByteBuffer chunk = chunks[i].byteBuffer();
+            final boolean isFirstOfBuffer = 0 == chunks[i].wrapAdjustment();
             chunks[i].wrap(0, 0);
-            BufferUtil.free(chunk);
+            if (isFirstOfBuffer)
+            {
+                BufferUtil.free(chunk);
+            }
         }
         Arrays.fill(chunks, null);
         chunkCount = 0;
@@ -383,22 +409,35 @@ public final class Arena
 
     private void nextChunk()
     {
-        final int number = spares.isEmpty() ? grow() : spares.popInt();
+        if (spares.isEmpty())
+        {
+            grow();
+        }
+        final int number = spares.popInt();
         freeRemainder(bump, (int)(bumpLimit - bump));
         fills[number] = 0;
         bump = (long)number << CHUNK_SHIFT;
         bumpLimit = bump + CHUNK_LENGTH;
     }
 
-    private int grow()
+    private void grow()
     {
-        if (chunkCount + 1 == chunks.length)
+        final int nextCount =
+            capacity() < quickGrowthLimit ? Math.clamp(chunkCount / GROWTH_DIVISOR, 1, MAX_GROWTH_CHUNKS) : 1;
+        final ByteBuffer bytes = memory.take(CHUNK_LENGTH, nextCount * CHUNK_LENGTH);
+        final int count = bytes.capacity() / CHUNK_LENGTH;
+        while (chunkCount + count >= chunks.length)
         {
             chunks = Arrays.copyOf(chunks, 2 * chunks.length);
             fills = Arrays.copyOf(fills, chunks.length);
         }
-        chunks[chunkCount + 1] = new UnsafeBuffer(memory.apply(CHUNK_LENGTH));
-        return ++chunkCount;
+        for (int i = count; i >= 1; i--)
+        {
+            chunks[chunkCount + i] = new UnsafeBuffer(bytes, (i - 1) * CHUNK_LENGTH, CHUNK_LENGTH);
+            fills[chunkCount + i] = CHUNK_LENGTH;
+            spares.pushInt(chunkCount + i);
+        }
+        chunkCount += count;
     }
 
     private void freeRemainder(final long address, final int length)

@@ -4,25 +4,25 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
-import java.util.function.IntFunction;
 
 /**
- * Allocates direct memory in equal chunks, each in advance. The JVM clears new memory, which touches each page for the
+ * Allocates direct memory for chunks, always in advance. The JVM clears new memory, which touches each page for the
  * first time. For 2 MiB that takes 0.3 ms, and on some virtual machines 10 ms. So while a chunk is being filled,
  * another thread prepares the next one. If it is late, or has found no memory, the caller allocates.
  */
-final class ChunksAhead implements IntFunction<ByteBuffer>
+final class ChunksAhead
 {
     private FutureTask<ByteBuffer> next;
-    private int nextLength;
 
-    @Override
-    public ByteBuffer apply(final int length)
+    /**
+     * @param length     of the result if none was prepared.
+     * @param nextLength of the memory to prepare for the next call.
+     */
+    ByteBuffer take(final int length, final int nextLength)
     {
-        final ByteBuffer prepared = null == next || nextLength != length ? null : takeNext();
+        final ByteBuffer prepared = null == next ? null : takeNext();
         final ByteBuffer chunk = null == prepared ? ByteBuffer.allocateDirect(length) : prepared;
-        nextLength = length;
-        next = new FutureTask<>(() -> ByteBuffer.allocateDirect(length));
+        next = new FutureTask<>(() -> ByteBuffer.allocateDirect(nextLength));
         ForkJoinPool.commonPool().execute(next);
         return chunk;
     }

@@ -35,6 +35,8 @@ public final class Tree
     private final long[] pathNodes = new long[MAX_DEPTH];
     private final int[] pathSlots = new int[MAX_DEPTH];
     private int leafDepth = NOT_LOCATED;
+    /** Depth of the last leaf while the path still leads to it; otherwise {@link #NOT_LOCATED}. */
+    private int lastLeafDepth = NOT_LOCATED;
     private boolean isFound;
     private long locatedPrefix;
     private long root;
@@ -58,6 +60,7 @@ public final class Tree
         root = nodes.newNode(0);
         size = 0;
         leafDepth = NOT_LOCATED;
+        lastLeafDepth = NOT_LOCATED;
     }
 
     /** Frees the memory of an empty tree, which is not used again. */
@@ -111,6 +114,27 @@ public final class Tree
     /** As {@link #locate(DirectBuffer, int, int)}. It needs no search for a key above all others, as in a snapshot. */
     public long locateRising(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
+        if (NOT_LOCATED == lastLeafDepth)
+        {
+            locateLastLeaf();
+        }
+        final long leaf = pathNodes[lastLeafDepth];
+        final int count = nodes.count(leaf);
+        final long prefix = TreeRecord.prefix(key, keyOffset, keyLength);
+        if (0 == count || Long.compareUnsigned(prefix, nodes.prefix(leaf, count - 1)) <= 0 &&
+            TreeRecord.compare(key, keyOffset, keyLength, arena, nodes.record(leaf, count - 1)) <= 0)
+        {
+            return locate(prefix, key, keyOffset, keyLength);
+        }
+        locatedPrefix = prefix;
+        isFound = false;
+        pathSlots[lastLeafDepth] = count;
+        leafDepth = lastLeafDepth;
+        return Arena.NULL;
+    }
+
+    private void locateLastLeaf()
+    {
         long node = root;
         int depth = 0;
         for (; nodes.level(node) > 0; depth++)
@@ -119,17 +143,8 @@ public final class Tree
             pathSlots[depth] = nodes.count(node) - 1;
             node = nodes.child(node, pathSlots[depth]);
         }
-        final int count = nodes.count(node);
-        if (0 == count || TreeRecord.compare(key, keyOffset, keyLength, arena, nodes.record(node, count - 1)) <= 0)
-        {
-            return locate(key, keyOffset, keyLength);
-        }
-        locatedPrefix = TreeRecord.prefix(key, keyOffset, keyLength);
-        isFound = false;
         pathNodes[depth] = node;
-        pathSlots[depth] = count;
-        leafDepth = depth;
-        return Arena.NULL;
+        lastLeafDepth = depth;
     }
 
     /** Looks for the key of a record. */
@@ -150,6 +165,7 @@ public final class Tree
 
     private long locate(final long prefix, final DirectBuffer key, final int keyOffset, final int keyLength)
     {
+        lastLeafDepth = NOT_LOCATED;
         locatedPrefix = prefix;
         long node = root;
         int depth = 0;
@@ -191,6 +207,7 @@ public final class Tree
         }
         while (TreeNodes.MAX_COUNT == nodes.count(pathNodes[depth]))
         {
+            lastLeafDepth = NOT_LOCATED;
             final long left = pathNodes[depth];
             final long right = nodes.split(left);
             final int leftCount = nodes.count(left);
@@ -384,6 +401,7 @@ public final class Tree
     /** A node was copied. Refers to the copy if the node belongs to this tree, and returns whether it does. */
     public boolean onNodeMoved(final long from, final long to)
     {
+        lastLeafDepth = NOT_LOCATED;
         if (from == root)
         {
             root = to;

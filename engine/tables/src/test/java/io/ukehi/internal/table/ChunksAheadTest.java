@@ -12,11 +12,11 @@ class ChunksAheadTest
     void shouldGiveEachChunkOnceAndWithTheLengthThatIsWanted()
     {
         final ChunksAhead chunks = new ChunksAhead();
-        ByteBuffer last = chunks.apply(4096);
+        ByteBuffer last = chunks.take(4096, 4096);
         for (int i = 1; i < 20; i++)
         {
             final int length = i < 10 ? 4096 : 8192;
-            final ByteBuffer next = chunks.apply(length);
+            final ByteBuffer next = chunks.take(4096, i + 1 < 10 ? 4096 : 8192);
             assertEquals(length, next.capacity());
             assertNotSame(last, next);
             assertEquals(0, next.getLong(0));
