@@ -13,6 +13,7 @@
         <dependency><groupId>org.openjdk.jcstress</groupId><artifactId>jcstress-core</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+        <dependency><groupId>org.json</groupId><artifactId>json</artifactId></dependency>
         <dependency><groupId>io.aeron</groupId><artifactId>aeron-cluster</artifactId></dependency>
         <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
         <!-- Before those that log. -->

@@ -1,5 +1,6 @@
 package io.ukehi.benchmarks.cluster;
 
+import io.ukehi.benchmarks.recovery.RecoveryBenchmark;
 import io.ukehi.internal.cli.load.LoadGenerator;
 import io.ukehi.internal.cli.load.LoadObserver;
 import io.ukehi.internal.cli.load.LoadResult;
@@ -30,7 +31,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = "Measures whole clusters on this machine: latency and rate of Ukehi and of others, side by side.",
-    subcommands = {HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class},
+    subcommands = {
+        HostMember.class, HostLoad.class, OnceCosts.class, LedgerRates.class, CheckCosts.class,
+        RecoveryBenchmark.class},
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class ClusterBenchmark implements Callable<Integer>

@@ -1,0 +1,189 @@
+package io.ukehi.benchmarks.recovery;
+
+import io.aeron.CommonContext;
+import io.ukehi.internal.http.StatusRequest;
+import io.ukehi.internal.os.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.agrona.IoUtil;
+import org.json.JSONObject;
+
+/** A member that a launcher runs as {@code ukehi node}. It is seen only from outside, so it may be of any release. */
+final class MemberProcess implements AutoCloseable
+{
+    private static final String HOST = "localhost";
+    private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int LINES_TOLD = 8;
+
+    final int id;
+    final Path data;
+
+    private final Path settings;
+    private final Path output;
+    private final int peerPort = FreePorts.pick();
+    private final int clientPort = FreePorts.pick();
+    private final String aeronDirectory = CommonContext.generateRandomDirName();
+    private final ProcessBuilder builder;
+    private Process process;
+    private boolean isExpectedToRun;
+    private MemberFiles files;
+    private Usage usage = Usage.NONE;
+
+    MemberProcess(final int id, final Path launcher, final Path directory, final RecoveryOptions options)
+    {
+        this.id = id;
+        data = directory.resolve("node-" + id);
+        settings = directory.resolve("node-" + id + ".properties");
+        output = directory.resolve("node-" + id + ".out");
+        files = MemberFiles.of(data);
+        builder = new ProcessBuilder(launcher.toString(), "node", "--config", settings.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        final Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(name -> name.startsWith("UKEHI_"));
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("UKEHI_NO_BUILD", "1");
+        environment.put("UKEHI_DATA_DIR", data.toString());
+        // -Xshare:auto is the JVM's default. It keeps a launcher from using an AOT cache, which another may lack.
+        environment.put("UKEHI_JAVA_OPTS", "-Xshare:auto -XX:MaxDirectMemorySize=" + options.directMemory() + " " +
+            String.join(" ", options.memberOptions));
+    }
+
+    String address()
+    {
+        return id + "=" + HOST + ":" + peerPort + ":" + clientPort;
+    }
+
+    String endpoint()
+    {
+        return id + "=" + HOST + ":" + clientPort;
+    }
+
+    void configure(final String members, final boolean isJoining) throws IOException
+    {
+        Files.write(settings, List.of(
+            "ukehi.member.id=" + id, "ukehi.members=" + members, "ukehi.joining=" + isJoining,
+            "ukehi.aeron.dir=" + aeronDirectory));
+    }
+
+    void start() throws IOException
+    {
+        process = builder.start();
+        isExpectedToRun = true;
+    }
+
+    /** Sends SIGKILL or SIGTERM. */
+    void signal(final boolean isKill)
+    {
+        isExpectedToRun = false;
+        if (isKill)
+        {
+            process.destroyForcibly();
+        }
+        else
+        {
+            process.destroy();
+        }
+    }
+
+    boolean isAlive()
+    {
+        return null != process && process.isAlive();
+    }
+
+    /** Throws if the process has ended by itself, with what it printed last. */
+    void checkRunning()
+    {
+        if (isExpectedToRun && !isAlive())
+        {
+            final List<String> lines = linesOf(output);
+            throw new IllegalStateException("member " + id + " has exited with code " + process.exitValue() + ": " +
+                String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size())));
+        }
+    }
+
+    /** Empty if the member does not answer. */
+    JSONObject status()
+    {
+        final String answer = get(StatusRequest.PATH);
+        return null == answer ? new JSONObject() : new JSONObject(answer);
+    }
+
+    boolean isReady()
+    {
+        return null != get("/health/ready");
+    }
+
+    private String get(final String path)
+    {
+        try
+        {
+            return StatusRequest.send(HOST, clientPort, path, REQUEST_TIMEOUT_NS);
+        }
+        catch (final IOException ignore)
+        {
+            return null;
+        }
+    }
+
+    void sample()
+    {
+        final MemberFiles before = files;
+        files = MemberFiles.of(data);
+        usage = usage.and(files.usageSince(before));
+        if (isAlive())
+        {
+            // The launcher replaces itself with the JVM, so the process is the member.
+            final Path proc = Path.of("/proc", Long.toString(process.pid()));
+            final List<String> status = linesOf(proc.resolve("status"));
+            final String[] descriptors = proc.resolve("fd").toFile().list();
+            usage = usage.and(new Usage(0, 0, 0, field(status, "VmRSS:") << 10, field(status, "RssAnon:") << 10,
+                field(status, "Threads:"), null == descriptors ? 0 : descriptors.length));
+        }
+    }
+
+    /** Returns the usage since the last call. */
+    Usage takeUsage()
+    {
+        sample();
+        final Usage taken = usage;
+        usage = Usage.NONE;
+        return taken;
+    }
+
+    private static long field(final List<String> status, final String name)
+    {
+        return status.stream().filter(line -> line.startsWith(name))
+            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
+    }
+
+    private static List<String> linesOf(final Path file)
+    {
+        try
+        {
+            return Files.readAllLines(file);
+        }
+        catch (final IOException ignore)
+        {
+            // The files of a process in /proc go when it ends.
+            return List.of();
+        }
+    }
+
+    /** Kills the process, and removes its files. */
+    @Override
+    public void close()
+    {
+        if (isAlive())
+        {
+            signal(true);
+            process.onExit().join();
+        }
+        Stream.of(Path.of(aeronDirectory), data, settings, output).forEach(path -> IoUtil.delete(path.toFile(), true));
+    }
+}
