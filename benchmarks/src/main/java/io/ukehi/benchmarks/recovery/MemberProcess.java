@@ -73,6 +73,8 @@ final class MemberProcess implements AutoCloseable
 
     void start() throws IOException
     {
+        // A node would wait for the heartbeat of a killed driver here, which it does not do with the default settings.
+        IoUtil.delete(Path.of(aeronDirectory).toFile(), true);
         process = builder.start();
         isExpectedToRun = true;
     }
