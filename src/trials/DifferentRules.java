@@ -91,7 +91,7 @@ class DifferentRules
                 }
             }
         }
-        // The members compare their snapshots within a moment.
+        // The members compare their states at the check that follows the last command.
         Thread.sleep(8_000);
         final List<String> answers = new ArrayList<>();
         for (final UkehiNode node : nodes)

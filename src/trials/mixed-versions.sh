@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Without security, members and clients of this version and of an older one work together. The older one stops at a
-# client's name. OLD is its built tree.
+# client's name, and at the configuration of a cluster whose members have all been upgraded. OLD is its built tree.
 old=$(cd "${OLD:?names the built tree of a version without security}" && pwd) || exit 2
 . "$(dirname "$0")/common.bash"
 new=$tree
@@ -35,31 +35,42 @@ done
 for id in 1 2 3; do stop "$id"; done
 unset "${!UKEHI_SNAPSHOT@}"
 
-# Good if the older version exits with a message: stops TEXT
+# Good if the older version exits with a message on a member's data: stops ID MEMBERS TEXT
 stops()
 {
-    : > 4.log
-    tree=$old start 4 "$(members 4)"
-    if await 15 grep -q "$1" 4.log && ! tree=$old ukehi get key --timeout 2 > /dev/null 2>&1; then
-        good "the older version: $(grep -m 1 "$1" 4.log)"
+    : > "$1.log"
+    tree=$old start "$1" "$2"
+    if await 15 has_ended "$1" && grep -q "$3" "$1.log"; then
+        good "the older version: $(grep -m 1 "$3" "$1.log")"
     else
-        bad "the older version goes on: $(tail -n 3 4.log)"
+        bad "the older version does not stop with \"$3\": $(tail -n 3 "$1.log")"
     fi
-    stop 4
+    stop "$1"
 }
-ukehi certificates pki host:member ops:admin > /dev/null
-export UKEHI_CLIENT_ENDPOINTS=$(clients 4)
-UKEHI_SECURITY_DIR=pki/host start 4 "$(members 4)"
-UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi put key value --timeout 20 > /dev/null
-stop 4
-stops 'has type 10'
+has_ended() { ! kill -0 "${pids[$1]}" 2> /dev/null; }
 
-# Now only a snapshot has the name.
-UKEHI_SECURITY_DIR=pki/host start 4 "$(members 4)"
+# Member 3 stays away, so the configuration keeps a format that the older version reads.
+start_secured() { for id in 1 2; do UKEHI_SECURITY_DIR=pki/host start "$id" "$members"; done; }
+ukehi certificates pki host:member ops:admin > /dev/null
+export UKEHI_CLIENT_ENDPOINTS=$(clients 1 2)
+start_secured
+# The load below writes this key again, which shows that its session is open.
+UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi delete key1 --timeout 20 > /dev/null || bad "the named client cannot write"
+for id in 1 2; do stop "$id"; done
+stops 2 "$members" 'has type 10'
+
+# Now the start begins at a snapshot that has a name.
+start_secured
 UKEHI_CLIENT_SECURITY_DIR=pki/ops begin_load named 1000
 has_writes() { UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi get key1 > /dev/null 2>&1; }
 await 20 has_writes
-UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi snapshot 4
+UKEHI_CLIENT_SECURITY_DIR=pki/ops ukehi snapshot 2
 end_load named
+for id in 1 2; do stop "$id"; done
+stops 2 "$members" 'no table of sessions'
+
+# A member that is alone writes the newest format at once.
+start 4 "$(members 4)"
+ukehi put key value -e "$(clients 4)" --timeout 20 > /dev/null
 stop 4
-stops 'no table of sessions'
+stops 4 "$(members 4)" 'a configuration can be read'
