@@ -43,6 +43,8 @@ final class Follower
     private long heartbeatSequence;
     /** The leader's commit index, as far as known. */
     long leaderCommitIndex;
+    /** As {@link Raft#deferCommitted}. */
+    boolean isDeferring;
     private long ackedIndex;
     private boolean isAckDue;
     /**
@@ -208,7 +210,7 @@ final class Follower
                 // This leader has shown that it has the entry, and it never removes any.
                 return -1;
             }
-            return appendFrom(index + 1);
+            return isDeferring && index < leaderCommitIndex ? index : appendFrom(index + 1);
         }
         return 0 == crc || crc == state.log.frameCrcAt(index) || isDamaged(index) ? index : fork(index);
     }

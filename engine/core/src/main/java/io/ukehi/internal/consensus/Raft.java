@@ -767,6 +767,12 @@ public final class Raft implements PeerHandler
         state.snapshotBytesPerSecond = Math.min(bytesPerSecond, state.config.snapshotBytesPerSecond);
     }
 
+    /** Makes a follower decline entries that are committed without it, as on a full disk. The leader repeats them. */
+    public void deferCommitted(final boolean isDeferring)
+    {
+        follower.isDeferring = isDeferring;
+    }
+
     /** Tells the peers whether this node writes a snapshot or catches up. */
     public void occupied(final boolean isOccupied)
     {

@@ -198,6 +198,7 @@ public final class Replica
         {
             raft.onCycle(nowNs, epochNs);
             raft.occupied(catchUp.entries() > 0 || null != snapshots && snapshots.isInTurn(raft));
+            raft.deferCommitted(null != snapshots && snapshots.needsRoom());
             reads.onCycle();
         }
     }

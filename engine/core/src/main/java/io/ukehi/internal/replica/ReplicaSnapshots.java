@@ -33,8 +33,11 @@ final class ReplicaSnapshots
     /** If clients would have to wait for a snapshot, a leader skips this many before it hands over leadership. */
     private static final int SPARED = 8;
 
-    /** A snapshot up to this length is only copied to memory while clients wait, which is quicker than an election. */
-    private static final int SHORT_LENGTH = 4 * 1024 * 1024;
+    /**
+     * A snapshot up to this part of the least log, 4 MiB in a node, is only copied to memory while clients wait. That
+     * is quicker than an election.
+     */
+    private static final int SHORT_DIVISOR = 16;
 
     /** Without a result of its check, a snapshot waits for this many times the least log, plus the state's length. */
     private static final int UNCHECKED_LOGS = 16;
@@ -104,11 +107,11 @@ final class ReplicaSnapshots
         this.applier = applier;
         this.checks = checks;
         this.schedule = new SnapshotSchedule(
-            policy, length -> hasPeers && length > SHORT_LENGTH && !applier.isAppliedDuringSnapshot());
+            policy, length -> hasPeers && length > leastLog() / SHORT_DIVISOR && !applier.isAppliedDuringSnapshot());
         this.skipped = new SkippedSnapshots(policy);
         this.turns = new SnapshotTurns(policy, memberId);
         this.rates = new SnapshotRates(policy, log);
-        this.retention = new Retention(policy, store, log);
+        this.retention = new Retention(policy, store, log, catchUp);
         this.catchUp = catchUp;
         this.exchange = new SnapshotExchange(store, log, this);
     }
@@ -160,6 +163,7 @@ final class ReplicaSnapshots
     int doLoad(final Raft raft, final long nowNs)
     {
         collect(raft);
+        retention.onCycle(raft, 0, load.manifest().contentLength(), nowNs);
         final int chunks = load.doWork(nowNs);
         if (!load.isEnded())
         {
@@ -251,6 +255,17 @@ final class ReplicaSnapshots
         return null != frozen && hasTurn && turns.isNeeded(raft, frozenLength);
     }
 
+    /**
+     * Whether the log must leave the rest of the disk to a snapshot. A member that catches up gets entries faster than
+     * it writes one, and without room for a snapshot it could never free its log. But a check needs further entries.
+     */
+    boolean needsRoom()
+    {
+        final boolean isAwaitingCheck = null == frozen && null != manifest;
+        return retention.isShortOfSpace() && !catchUp.isUpToDate() &&
+            (isLoading() || null != output && !isAwaitingCheck);
+    }
+
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
     private boolean collect(final Raft raft)
     {
@@ -325,7 +340,12 @@ final class ReplicaSnapshots
     private boolean isShort()
     {
         final long laterLength = applier.pushes().keptBytes() + applier.keys().encodedLength();
-        return (taskLength > 0 ? taskLength : lastLength() - laterLength) <= SHORT_LENGTH;
+        return (taskLength > 0 ? taskLength : lastLength() - laterLength) <= leastLog() / SHORT_DIVISOR;
+    }
+
+    private long leastLog()
+    {
+        return policy.isByBytes() ? policy.minLogBytes() : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT;
     }
 
     /** Finds out whether the state machine has snapshots at all, before the leader hands over leadership for one. */
@@ -431,9 +451,8 @@ final class ReplicaSnapshots
             return 0;
         }
         final boolean isChecked = checks.settledIndex() >= checkIndex && !checks.isUnconfirmed();
-        final long leastLog = policy.isByBytes() ? policy.minLogBytes() : SnapshotPolicy.MIN_LOG_BYTES_DEFAULT;
         final boolean isLogLong = log.isFull() || applier.appliedBytes() - begunBytes >
-            Math.min(policy.maxLogBytes(), UNCHECKED_LOGS * leastLog + frozenLength);
+            Math.min(policy.maxLogBytes(), UNCHECKED_LOGS * leastLog() + frozenLength);
         final boolean isWanted = (isNeeded || schedule.isRequested || store.isNewestDamaged()) &&
             !checks.isVerifying() && !checks.isUnconfirmed();
         final boolean isOverdue = nowNs - writtenNs > CHECK_TIMEOUTS * raft.longestTimeoutNs();

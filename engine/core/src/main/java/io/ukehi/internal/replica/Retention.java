@@ -21,6 +21,8 @@ import io.ukehi.raft.Role;
 final class Retention
 {
     private static final long INTERVAL_NS = 100_000_000L;
+    /** The log of a member that catches up grows as fast as the network allows. */
+    private static final long BEHIND_INTERVAL_NS = 10_000_000L;
     private static final int TAIL_DIVISOR = 16;
     private static final int MIN_LAG_SEGMENTS = 8;
     /** The log needs this much room while a short snapshot is written and checked. */
@@ -30,17 +32,19 @@ final class Retention
     private final SnapshotPolicy policy;
     private final SnapshotStore store;
     private final RaftLog log;
+    private final CatchUp catchUp;
     private boolean hasLooked;
     private long lookedNs;
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
     private boolean isShortOfSpace;
 
-    Retention(final SnapshotPolicy policy, final SnapshotStore store, final RaftLog log)
+    Retention(final SnapshotPolicy policy, final SnapshotStore store, final RaftLog log, final CatchUp catchUp)
     {
         this.policy = policy;
         this.store = store;
         this.log = log;
+        this.catchUp = catchUp;
     }
 
     /** Whether the disk may have no room for the next snapshot and the log that accrues while it is written. */
@@ -52,7 +56,7 @@ final class Retention
     /** @param stateLength expected length of the next snapshot. */
     void onCycle(final Raft raft, final long appliedIndex, final long stateLength, final long nowNs)
     {
-        if (hasLooked && nowNs - lookedNs < INTERVAL_NS)
+        if (hasLooked && nowNs - lookedNs < (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
         {
             return;
         }
