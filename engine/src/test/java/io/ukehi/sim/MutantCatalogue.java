@@ -43,6 +43,7 @@ final class MutantCatalogue
         MUTANTS.addAll(OnceMutants.keys());
         MUTANTS.addAll(OnceMutants.names());
         MUTANTS.addAll(CheckMutants.all());
+        MUTANTS.addAll(RebootMutants.all());
     }
 
     private MutantCatalogue()
@@ -348,8 +349,8 @@ final class MutantCatalogue
             "        clusterTimeNs = in.nextLong();\n        in.nextLong();\n");
         add(46, "digests of different indexes are compared", "internal/consensus/SnapshotDigests",
             "put(memberId, index, digest);", "put(memberId, 0L, digest);");
-        add(47, "the log is given up below a snapshot that is not there yet", "internal/replica/ReplicaSnapshots",
-            "final long behind = store.newest().index() + 1;", "final long behind = applier.appliedIndex() + 1;");
+        add(47, "the log is given up below a snapshot that is not there yet", "internal/replica/Retention",
+            "final long end = store.newest().index() + 1;", "final long end = log.durableIndex() + 1;");
         add(47, "the newest snapshot is given up in place of the oldest", "internal/snapshot/SnapshotStore",
             "final SnapshotManifest old = snapshots.get(i);",
             "final SnapshotManifest old = snapshots.getLast();");

@@ -120,7 +120,7 @@ final class SimNode implements RaftInvariants.Replica
         hardState.attach(directory.hardState());
         doubt.attach(directory.doubt());
         snapshots = null == settings.snapshots ? null : SnapshotStore.open(storage, new SnapshotConfig(
-            CLUSTER_ID, GROUP_ID, SNAPSHOT_CHUNK_LENGTH, settings.snapshotRetention));
+            CLUSTER_ID, GROUP_ID, SNAPSHOT_CHUNK_LENGTH, settings.snapshotRetention, null == settings.byBytes));
         final long snapshotIndex = null == snapshots ? 0 : SnapshotStart.reconcile(snapshots, wal);
         Violation.check(snapshotIndex <= world.invariants().committedIndex(),
             "a snapshot holds only what is committed", id, snapshotIndex);

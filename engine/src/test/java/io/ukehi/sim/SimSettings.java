@@ -117,6 +117,8 @@ final class SimSettings
      * one then, and much may be on its way to a peer that answers late.
      */
     final boolean isOnRequest;
+    /** A node's default policy, scaled down, which the members use in place of {@link #snapshots}; or null. */
+    final SnapshotPolicy byBytes;
     final int snapshotRetention;
     final long snapshotBytesPerSecond;
     /** Longest constant delay between two nodes, one way; 0 if all are at one site. */
@@ -192,6 +194,22 @@ final class SimSettings
         hasLongReplies = 0 == random.nextInt(3) && hasTimeForLongReplies();
         hasKeys = 0 == random.nextInt(5);
         hasNames = 0 == random.nextInt(5);
+        byBytes = null == snapshots || isOnRequest || random.nextInt(5) > 1 ? null : scaledPolicy(random);
+    }
+
+    /** The unit of the kept log is mostly far below a segment, or no member would need a snapshot in so short a run. */
+    private SnapshotPolicy scaledPolicy(final SimRandom random)
+    {
+        return defaultPolicy(random.between(2, 120), random.between(500, segmentLength), snapshots.sliceLength(),
+            segmentLength >> random.nextInt(8), 20_000L << random.nextInt(8));
+    }
+
+    /** The policy of a node without settings, with other lengths. */
+    static SnapshotPolicy defaultPolicy(
+        final long entries, final long minLog, final int sliceLength, final long segment, final long leastRate)
+    {
+        return new SnapshotPolicy(entries, 0, 0, 1, SnapshotPolicy.BY_BYTES, SnapshotPolicy.BY_BYTES, sliceLength)
+            .amortized(SnapshotPolicy.LOG_PERCENT_DEFAULT, Long.MAX_VALUE).sparing(minLog).adaptive(segment, leastRate);
     }
 
     /** Twice the drift is what two clocks may differ by; a little more than that must do. */
@@ -334,6 +352,10 @@ final class SimSettings
     /** When a node takes snapshots, and how much log it keeps below one. */
     SnapshotPolicy snapshotsOf(final int id)
     {
+        if (null != byBytes)
+        {
+            return byBytes;
+        }
         if (isOnRequest)
         {
             return new SnapshotPolicy(
@@ -381,7 +403,8 @@ final class SimSettings
             " ms, heartbeat " + heartbeatNs / MS + " ms, delay " + minDelayNs / US + "-" + maxDelayNs / US +
             " us" + (isFifo ? " in order" : "") + ", flush " + flushDelayNs / US + " us, segments of " +
             segmentLength + ", appends of " + maxAppendBytes + " x" + maxInflightMessages() + ", " + clients +
-            " clients on " + keys + " keys, sessions of " + sessionLimits.timeoutNs() / MS + " ms";
+            " clients on " + keys + " keys, sessions of " + sessionLimits.timeoutNs() / MS + " ms" +
+            (null == byBytes ? "" : ", snapshots by bytes");
     }
 
     RaftConfig raftConfig(final int id, final long logId, final SimRandom ofNode)

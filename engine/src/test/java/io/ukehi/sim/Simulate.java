@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed as a cluster with faults
- * ({@link World}), with {@link Restores} and {@link Upgrades}, and as clusters with operators' mistakes
+ * ({@link World}), with {@link Restores}, {@link Upgrades} and {@link Reboots}, and as clusters with operators' mistakes
  * ({@link MixUps}). With {@code --mix-ups} it runs only the last.
  */
 public final class Simulate
@@ -96,8 +96,10 @@ public final class Simulate
     {
         final Restores restores = new Restores(seed);
         final Upgrades upgrades = new Upgrades(seed);
+        final Reboots reboots = new Reboots(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
         report = null != report ? report : reportOf(upgrades::run, upgrades::describe, Long.toString(seed));
+        report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
         return null != report ? report : mixUpReport(seed);
     }
 
@@ -145,6 +147,7 @@ public final class Simulate
                 total += world.events();
                 new Restores(seed + i).run();
                 Upgrades.simulate(seed + i);
+                Reboots.simulate(seed + i);
                 bad += isMixedUpWell(seed + i, out) ? 0 : 1;
             }
             catch (final Violation violation)

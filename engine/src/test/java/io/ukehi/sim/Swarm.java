@@ -95,6 +95,7 @@ public final class Swarm
         new MixUps(seed).run();
         new Restores(seed).run();
         Upgrades.simulate(seed);
+        Reboots.simulate(seed);
     }
 
     private synchronized void collect(final World world)

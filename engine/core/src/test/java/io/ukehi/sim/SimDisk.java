@@ -321,6 +321,12 @@ public final class SimDisk implements Storage
     }
 
     @Override
+    public long freeLength()
+    {
+        return UNBOUNDED == capacity ? UNBOUNDED : Math.max(0, capacity - allocated());
+    }
+
+    @Override
     public void fsyncDirectory()
     {
         before(SimDiskFaults.Operation.FSYNC_DIRECTORY, "", null);

@@ -20,6 +20,8 @@ final class SimDiskFile
     private byte[] stale;
     private final List<Write> pending = new ArrayList<>();
     private int allocated;
+    /** Whether it takes room only as it is written. A power cut does not fill its hole. */
+    boolean isSparse;
     /** Whether the length is durable. */
     private boolean isSynced;
 
@@ -74,7 +76,7 @@ final class SimDiskFile
         }
         pending.clear();
         System.arraycopy(platter, 0, cache, 0, length);
-        allocated = length;
+        allocated = isSparse && isSynced ? allocated : length;
         isSynced = true;
         return this;
     }

@@ -134,6 +134,7 @@ final class SimDiskHandle implements StorageFile
         {
             disk.checkRoom(name, offset + length - file.allocated());
             file.allocated(offset + length);
+            file.isSparse = true;
         }
         file.write(bytes, offset, length, isLost);
         reachedTo = Math.max(reachedTo, offset + length);

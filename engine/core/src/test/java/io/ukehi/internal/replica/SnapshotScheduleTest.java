@@ -162,4 +162,41 @@ class SnapshotScheduleTest
         member.take(101);
         assertFalse(member.schedule.isDue(102, 0, 1020, member.newest, 0), "it was asked for once");
     }
+
+    /** The least log has 400 entries, and the first common index is far away. */
+    private static Member byBytes(final long length)
+    {
+        return new Member(new SnapshotPolicy(10_000, 0, 0, 0, 0, 0, 1000)
+            .amortized(100, Long.MAX_VALUE).sparing(4_000).adaptive(1_000, 1), length);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false, 400", "9000, false, 900", "1000, true, 200", "9000, true, 450"})
+    void shouldGoByBytesAtItsOwnTime(final long length, final boolean isShortOfSpace, final long distance)
+    {
+        final Member member = byBytes(length);
+        member.schedule.isAtOwnTime = true;
+        member.schedule.isShortOfSpace = isShortOfSpace;
+        member.applyTo(2 * distance);
+        assertEquals(List.of(distance, 2 * distance), member.taken);
+        assertEquals(Long.MAX_VALUE, member.schedule.nextStop(2 * distance, 20 * distance));
+    }
+
+    @Test
+    void shouldUseAShortStepWhenTheCommonIndexIsTooFar()
+    {
+        final Member member = byBytes(9_000);
+        assertEquals(2_704, member.schedule.nextStop(2_690, 26_900));
+        member.applyTo(6_000);
+        assertEquals(List.of(2_704L, 5_408L), member.taken);
+    }
+
+    @Test
+    void shouldTakeAnyIndexWhenItHasPassedTheShortSteps()
+    {
+        final Member member = byBytes(9_000);
+        assertEquals(10_000, member.schedule.nextStop(3_001, 30_010));
+        member.apply(3_001);
+        assertEquals(List.of(3_001L), member.taken);
+    }
 }

@@ -402,4 +402,39 @@ class SnapshotStoreTest
         assertThrows(StorageException.class, snapshots.store::doWork);
         assertEquals(SnapshotOutput.Outcome.IN_FLIGHT, output.outcome());
     }
+
+    /** Leaves a part of a received snapshot on the disk, and returns the stem of its files. */
+    private static String receivePart(final Snapshots target, final long index)
+    {
+        final Snapshots source = new Snapshots(new SimDisk());
+        source.take(index, 8);
+        final SnapshotOutput output = target.receive(source, 4);
+        target.work();
+        output.abandon();
+        target.end(output);
+        return SnapshotFiles.stem(index, Snapshots.term(index));
+    }
+
+    @Test
+    void shouldRemoveAnUnfinishedTransferWhenAnotherBegins()
+    {
+        final Snapshots target = new Snapshots(disk);
+        target.take(10, 3);
+        final String first = receivePart(target, 30);
+        assertFalse(filesOf(first, disk).isEmpty());
+        receivePart(target, 20);
+        assertEquals(List.of(), filesOf(first, disk));
+        target.checkNewest();
+    }
+
+    @Test
+    void shouldKeepAnUnfinishedTransferUntilALaterSnapshotIsTaken()
+    {
+        final Snapshots target = new Snapshots(disk);
+        final String stem = receivePart(target, 30);
+        target.take(20, 3);
+        assertFalse(filesOf(stem, disk).isEmpty());
+        target.take(40, 3);
+        assertEquals(List.of(), filesOf(stem, disk));
+    }
 }

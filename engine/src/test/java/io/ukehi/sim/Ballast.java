@@ -1,0 +1,104 @@
+package io.ukehi.sim;
+
+import io.ukehi.codecs.entry.CommandEntryDecoder;
+import io.ukehi.statemachine.CommandHeader;
+import io.ukehi.statemachine.Reply;
+import io.ukehi.statemachine.SnapshotLoader;
+import io.ukehi.statemachine.SnapshotTask;
+import io.ukehi.statemachine.SnapshotWriter;
+import io.ukehi.statemachine.StateMachine;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** A state machine with a state of a given length, which costs nothing to keep: a counter, and padding. */
+final class Ballast implements StateMachine
+{
+    private static final int RECORD_LENGTH = 1024;
+    private static final int FRAME_HEADER_LENGTH = 48;
+
+    /** Bytes that the applied commands have in the log. */
+    long position;
+    /** The position of the last snapshot that was begun or loaded. */
+    long snapshotPosition;
+    /** Whether the open snapshot has begun to write. */
+    boolean isWriting;
+
+    private final RebootSettings settings;
+    private final Runnable beforeFreezing;
+
+    Ballast(final RebootSettings settings, final Runnable beforeFreezing)
+    {
+        this.settings = settings;
+        this.beforeFreezing = beforeFreezing;
+    }
+
+    static int frameLength(final int payloadLength)
+    {
+        return FRAME_HEADER_LENGTH + payloadLength + Long.BYTES - 1 & -Long.BYTES;
+    }
+
+    @Override
+    public void onCommand(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length, final Reply reply)
+    {
+        position += frameLength(CommandEntryDecoder.BLOCK_LENGTH + length);
+    }
+
+    @Override
+    public long stateSize()
+    {
+        return settings.stateLength();
+    }
+
+    @Override
+    public long stateDigest()
+    {
+        return settings.hasDigest() ? position + 1 : 0;
+    }
+
+    @Override
+    public boolean isAppliedDuringSnapshot()
+    {
+        return !settings.isPausing();
+    }
+
+    @Override
+    public SnapshotTask onTakeSnapshot()
+    {
+        beforeFreezing.run();
+        final UnsafeBuffer record = new UnsafeBuffer(new byte[RECORD_LENGTH]);
+        record.putLong(0, position);
+        return new SnapshotTask()
+        {
+            // With the headers of records and chunks, the files have about the length of the state.
+            private int left = Math.max(1, settings.stateLength() / (RECORD_LENGTH * 51 / 50));
+
+            @Override
+            public boolean doWork(final SnapshotWriter writer)
+            {
+                isWriting = true;
+                while (left > 0 && writer.write(record, 0, RECORD_LENGTH))
+                {
+                    left--;
+                }
+                return 0 == left;
+            }
+
+            @Override
+            public void close()
+            {
+                isWriting = false;
+            }
+        };
+    }
+
+    @Override
+    public SnapshotLoader onLoadSnapshot()
+    {
+        return (buffer, offset, length) ->
+        {
+            position = buffer.getLong(offset);
+            snapshotPosition = position;
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package io.ukehi.sim;
+
+import io.ukehi.internal.replica.SnapshotPolicy;
+
+/**
+ * A seed's settings for {@link Reboots}. The lengths have a node's proportions, with segments of 32 KiB for 16 MiB.
+ *
+ * @param intervalSteps steps in which the load writes an {@link #interval()} of log.
+ * @param diskSteps     steps from one operation of the snapshots' helper to the next.
+ * @param entries       the step of the common indexes.
+ * @param isPausing     whether commands wait while the state machine writes a snapshot.
+ */
+record RebootSettings(
+    int size,
+    int stateLength,
+    int commandLength,
+    int intervalSteps,
+    int diskSteps,
+    long entries,
+    boolean hasDigest,
+    boolean isPausing,
+    boolean isDiskSmall,
+    Absence absence,
+    boolean isTransferCut)
+{
+    static final int SEGMENT = 32 * 1024;
+    static final int MIN_LOG = 4 * SEGMENT;
+    static final int MAX_PAYLOAD_LENGTH = SEGMENT / 16;
+
+    /** A short absence misses less log than the leader keeps, and a long one misses more. */
+    enum Absence
+    {
+        SHORT, LONG, NEW
+    }
+
+    static RebootSettings of(final SimRandom random)
+    {
+        final int intervalSteps = random.between(100, 160);
+        return new RebootSettings(
+            0 == random.nextInt(8) ? 5 : 3,
+            random.between(SEGMENT / 8, (0 == random.nextInt(3) ? 4 : 20) * SEGMENT),
+            random.between(MAX_PAYLOAD_LENGTH * 3 / 4, MAX_PAYLOAD_LENGTH),
+            intervalSteps,
+            random.between(1, intervalSteps / 50),
+            random.nextBoolean() ? SnapshotPolicy.ENTRIES_DEFAULT : random.between(32, 64),
+            random.nextInt(3) > 0,
+            0 == random.nextInt(5),
+            0 == random.nextInt(3),
+            Absence.values()[random.nextInt(Absence.values().length)],
+            random.nextBoolean());
+    }
+
+    /** Bytes of log after which a snapshot is due. */
+    long interval()
+    {
+        return Math.max(MIN_LOG, stateLength);
+    }
+
+    /** Bytes of log that a leader keeps for an absent member. */
+    long lag()
+    {
+        return Math.max(8 * SEGMENT, stateLength);
+    }
+
+    /** Only a small disk has a limit. It must be enough for all commands. */
+    long capacity()
+    {
+        return isDiskSmall ? 5L * stateLength + 24 * SEGMENT : SimDisk.UNBOUNDED;
+    }
+
+    SnapshotPolicy policy()
+    {
+        return SimSettings.defaultPolicy(entries, MIN_LOG, SEGMENT, SEGMENT, 2 * SEGMENT);
+    }
+}
