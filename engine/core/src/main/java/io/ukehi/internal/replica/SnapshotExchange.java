@@ -244,10 +244,10 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     }
 
     /**
-     * Gives up a transfer that the applied entries have passed, as they do if the next leader still has them in its
-     * log. Nobody would finish the transfer, and the store writes only one snapshot at a time.
+     * Gives up a transfer that the committed log has passed, as it does if the next leader still has those
+     * entries. Nobody would finish the transfer, and the store writes only one snapshot at a time.
      */
-    void onApplied(final long index)
+    void onCommitted(final long index)
     {
         if (null != output && !isFinishing && output.index() <= index)
         {
