@@ -42,13 +42,13 @@ final class RebootMember implements ReplicaListener, PeerLink, SimDiskFaults
     Replica replica;
     Ballast machine;
     SimDisk disk;
+    SnapshotStore store;
 
     private final Reboots world;
     private final RebootSettings settings;
     private final SimRandom random;
     private final List<byte[]> inbox = new ArrayList<>();
     private SegmentedLog log;
-    private SnapshotStore store;
     private PeerAdapter adapter;
     private long bootId;
     private boolean mayHaveGrown;

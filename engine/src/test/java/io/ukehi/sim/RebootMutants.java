@@ -27,13 +27,15 @@ final class RebootMutants
             of("no log is kept for an absent member", 106, "replica/Retention",
                 "isShortOfSpace ? 0 : lag", "0"),
             of("a member writes snapshots while it catches up", 106, "replica/ReplicaSnapshots",
-                "!catchUp.isUpToDate()", "false"),
+                "if (!catchUp.isUpToDate())", "if (false)"),
             of("a member does not wait for the turn of another", 107, "replica/SnapshotTurns",
                 "raft.isOtherVoterOccupied()", "false"),
             of("members without a digest choose their own indexes", 108, "replica/ReplicaSnapshots",
                 " && checks.coverState()", ""),
             of("the log of a member that catches up takes the room of its snapshot", 109, "replica/Replica",
                 "snapshots.needsRoom()", "false"),
+            of("a new member takes no snapshot before the entry that adds it", 109, "replica/ReplicaSnapshots",
+                "? applied : known", "? null : known"),
             of("a member notices only a full disk", 109, "replica/Retention",
                 "store.freeLength()", "Long.MAX_VALUE"));
     }

@@ -36,6 +36,8 @@ final class RebootRules
         Violation.check(!member.replica.log().isFull() || !isCalm && !member.isLeader(),
             "a sufficient disk has room for each command", member.id, used);
         Violation.check(used <= diskBound(), "the state's size bounds the disk", member.id, used);
+        Violation.check(!isCalm || settings.stateLength() < 2 * RebootSettings.MIN_LOG || member.store.count() <= 2,
+            "a long snapshot goes with the log that continues it", member.id, member.store.count());
     }
 
     private long diskBound()

@@ -123,7 +123,6 @@ final class SimSettings
     final long snapshotBytesPerSecond;
     /** Longest constant delay between two nodes, one way; 0 if all are at one site. */
     final long farNs;
-
     SimSettings(final SimRandom random)
     {
         isChanging = 0 == random.nextInt(3);

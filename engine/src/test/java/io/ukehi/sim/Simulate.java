@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
  * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed as a cluster with faults
- * ({@link World}), with {@link Restores}, {@link Upgrades} and {@link Reboots}, and as clusters with operators' mistakes
- * ({@link MixUps}). With {@code --mix-ups} it runs only the last.
+ * ({@link World}), with {@link Restores}, {@link Upgrades} and {@link Reboots}, and as clusters with operators'
+ * mistakes ({@link MixUps}). With {@code --mix-ups} it runs only the last.
  */
 public final class Simulate
 {
