@@ -44,7 +44,7 @@ final class RebootRules
     {
         final long state = settings.stateLength();
         // Intervals until a snapshot begins. One more passes before it is durable and the older files are gone.
-        final int intervals = (settings.hasDigest() && isCalm ? 2 : 4) + (settings.isPausing() ? 8 : 0);
+        final int intervals = (settings.hasDigest() && isCalm ? 2 : 4) + settings.skippedIntervals();
         final long snapshots = (isCalm && state >= RebootSettings.MIN_LOG ? 2 : 4) * state;
         final long below = isCalm ? state / 16 : 2 * settings.lag();
         // So short a segment loses a sixth to its header and its unused end.

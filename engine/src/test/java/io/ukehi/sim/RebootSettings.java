@@ -56,6 +56,12 @@ record RebootSettings(
         return Math.max(MIN_LOG, stateLength);
     }
 
+    /** Intervals for which a leader takes no snapshot, because commands would wait. */
+    int skippedIntervals()
+    {
+        return isPausing ? 8 : 0;
+    }
+
     /** Bytes of log that a leader keeps for an absent member. */
     long lag()
     {

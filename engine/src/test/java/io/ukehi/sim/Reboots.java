@@ -74,7 +74,7 @@ final class Reboots
             members.add(new RebootMember(this, id, random.split(id)));
         }
         members.subList(0, settings.size()).forEach(RebootMember::start);
-        write(random.between(3 * settings.interval(), (settings.isPausing() ? 14 : 6) * settings.interval()));
+        write(random.between(3 * settings.interval(), (6 + settings.skippedIntervals()) * settings.interval()));
         rules.endCalm();
 
         final RebootMember member = isJoining ? join() : reboot();
@@ -82,7 +82,7 @@ final class Reboots
         {
             cutTransfer(member);
         }
-        await(() -> isBack(member), 6, "a member catches up under load");
+        awaitCatchingUp(() -> isBack(member));
         say(member + " has caught up");
         rules.checkReturn(member);
 
@@ -122,13 +122,18 @@ final class Reboots
     private void cutTransfer(final RebootMember member)
     {
         final int percent = random.between(10, 90);
-        await(() -> isBack(member) || member.replica.snapshotReceivedPercent() >= percent, 6,
-            "a member catches up under load");
+        awaitCatchingUp(() -> isBack(member) || member.replica.snapshotReceivedPercent() >= percent);
         if (!isBack(member) && null != leader())
         {
             say(leader() + " hands over");
             leader().replica.raft().transferLeadership();
         }
+    }
+
+    /** A member gains at least an interval in each. It has more to apply if the leader has skipped snapshots. */
+    private void awaitCatchingUp(final BooleanSupplier isSo)
+    {
+        await(isSo, 6 + settings.skippedIntervals(), "a member catches up under load");
     }
 
     private boolean isBack(final RebootMember member)

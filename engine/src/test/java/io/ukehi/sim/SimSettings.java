@@ -103,7 +103,7 @@ final class SimSettings
     final CorruptionPolicy corruptionPolicy;
     /** How the weather ends: with one of the two kinds that strike many disks at once, or null. */
     final FaultKind finale;
-    /** Null in worlds without snapshots. */
+    /** Null in worlds without snapshots. The observers of damage cannot tell what is lost of a log below one. */
     final SnapshotPolicy snapshots;
     /** Members that keep all of their logs for long: a bit for each, by its id. */
     final int hoarders;
@@ -123,6 +123,7 @@ final class SimSettings
     final long snapshotBytesPerSecond;
     /** Longest constant delay between two nodes, one way; 0 if all are at one site. */
     final long farNs;
+
     SimSettings(final SimRandom random)
     {
         isChanging = 0 == random.nextInt(3);
@@ -171,7 +172,6 @@ final class SimSettings
         readLeaseMarginNs = readLeaseMarginNs();
         corruptionPolicy = corruptionPolicy(random);
         finale = isChanging ? null : finale(random);
-        // What is lost of a log below a snapshot is not told apart by the observers of damage yet.
         snapshots = isDamaging || null != finale ? null : snapshotPolicy(random);
         isMuch = isLogShort() && random.nextInt(3) > 0;
         maxValueLength = maxValueLength(random);
