@@ -1,14 +1,17 @@
 package io.ukehi.internal.checks;
 
-import io.ukehi.internal.checksum.XxHash64;
 import io.ukehi.internal.raft.Digests;
 import io.ukehi.internal.raft.Digests.Part;
 import io.ukehi.internal.statemachine.CommandApplier;
 import io.ukehi.statemachine.TableDigests;
+import org.agrona.BufferUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.UnsafeApi;
+
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import org.agrona.DirectBuffer;
 
 /** Takes this member's digests at a check, and measures how long the state machine needs for its own. */
 final class Digester implements TableDigests
@@ -19,6 +22,9 @@ final class Digester implements TableDigests
     private static final long PAUSE_PER_COST = 1000;
     private static final long UNKNOWN = 0;
     private static final long NO_REPLIES = 1;
+    /** Odd, and 2^64 divided by the golden ratio. */
+    private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+    private static final int ROTATION = 29;
 
     private final CommandApplier applier;
     private final CheckPolicy policy;
@@ -54,8 +60,37 @@ final class Digester implements TableDigests
     {
         if (UNKNOWN != replies)
         {
-            replies = XxHash64.hash(reply, 0, length, replies) | 1;
+            replies = mix(replies, hashOf(reply, length)) | 1;
         }
+    }
+
+    /**
+     * Every reply passes here, and XXH64 would cost a short command some percent of its rate. Each step is a bijection,
+     * so replies that differ in one word have different hashes. The log records the result, so it must never change.
+     */
+    private static long hashOf(final DirectBuffer reply, final int length)
+    {
+        reply.boundsCheck(0, length);
+        final byte[] array = reply.byteArray();
+        final long end = reply.addressOffset() + length;
+        long at = reply.addressOffset();
+        long hash = length * MULTIPLIER;
+        for (; end - at >= Long.BYTES; at += Long.BYTES)
+        {
+            final long word = UnsafeApi.getLong(array, at);
+            hash = mix(hash, ByteOrder.LITTLE_ENDIAN == BufferUtil.NATIVE_BYTE_ORDER ? word : Long.reverseBytes(word));
+        }
+        long rest = 0;
+        for (; at < end; at++)
+        {
+            rest = rest << Byte.SIZE | UnsafeApi.getByte(array, at) & 0xFF;
+        }
+        return mix(hash, rest);
+    }
+
+    private static long mix(final long hash, final long word)
+    {
+        return Long.rotateLeft((hash ^ word) * MULTIPLIER, ROTATION);
     }
 
     /** A snapshot has replaced the state. */
