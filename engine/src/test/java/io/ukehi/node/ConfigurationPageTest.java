@@ -44,7 +44,14 @@ class ConfigurationPageTest
     {
         SettingRows.check("configuration.md", NodeContext.ALL, Map.of(
             NodeContext.MEMBER_ID_PROP_NAME, "required", NodeContext.MEMBERS_PROP_NAME, "required",
-            NodeContext.IDLE_STRATEGY_PROP_NAME, "unset"));
+            NodeContext.IDLE_STRATEGY_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_ENTRIES_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_LOG_MAX_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_WRITE_RATE_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_RETENTION_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_TAIL_ENTRIES_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_LAG_ENTRIES_PROP_NAME, "unset",
+            NodeContext.SNAPSHOT_TRANSFER_RATE_PROP_NAME, "unset"));
     }
 
     @Test

@@ -868,9 +868,8 @@ public final class NodeContext
 
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
-     * says so. If you do not set it, a snapshot also waits for about 64 MiB of log or 10 s, whichever comes first; this
-     * wait does not apply to snapshots so large that a leader skips them. 0 turns this trigger off. For a {@code
-     * ServiceBridge} the trigger is off unless you set it.
+     * says so. If you do not set it, a snapshot is due when the log since the last one is as long as the state. 0 turns
+     * both triggers off. For a {@code ServiceBridge} they are off unless you set this.
      */
     public NodeContext snapshotEntries(final long value)
     {
@@ -955,7 +954,7 @@ public final class NodeContext
 
     /**
      * The wait for {@code ukehi.snapshot.log.percent} ends after this many bytes of new log, however large the last
-     * snapshot was.
+     * snapshot was. It has no such end unless you set this.
      */
     public NodeContext snapshotLogMax(final int value)
     {
@@ -972,7 +971,7 @@ public final class NodeContext
         SNAPSHOT_WRITE_RATE_PROP_NAME, SnapshotPolicy.WRITE_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** The most bytes per second with which the node writes a snapshot. */
+    /** The most bytes per second with which the node writes a snapshot. If unset, only the load limits it. */
     public NodeContext snapshotWriteRate(final int value)
     {
         return set(SNAPSHOT_WRITE_RATE, value);
@@ -987,7 +986,7 @@ public final class NodeContext
     static final Setting<Long> SNAPSHOT_RETENTION = ALL.number(
         SNAPSHOT_RETENTION_PROP_NAME, SnapshotConfig.RETENTION_DEFAULT, 1, 100);
 
-    /** The number of snapshots that the node keeps. */
+    /** The number of snapshots that the node keeps. If unset, it keeps up to three while they are short or of use. */
     public NodeContext snapshotRetention(final int value)
     {
         return set(SNAPSHOT_RETENTION, value);
@@ -1004,7 +1003,8 @@ public final class NodeContext
 
     /**
      * The number of log entries that the node keeps below its newest snapshot, for followers that lag slightly and so
-     * that a start can use an older snapshot. The node removes only whole segments.
+     * that a start can use an older snapshot. The node removes only whole segments. If unset, the snapshot's length
+     * decides.
      */
     public NodeContext snapshotTailEntries(final long value)
     {
@@ -1022,7 +1022,7 @@ public final class NodeContext
 
     /**
      * The most entries that a leader keeps below its newest snapshot for a follower that lags further. It must be at
-     * least {@code ukehi.snapshot.tail.entries}.
+     * least {@code ukehi.snapshot.tail.entries}. If unset, the snapshot's length decides.
      */
     public NodeContext snapshotLagEntries(final long value)
     {
@@ -1039,7 +1039,7 @@ public final class NodeContext
         SNAPSHOT_TRANSFER_RATE_PROP_NAME, SnapshotPolicy.TRANSFER_RATE_DEFAULT,
         SnapshotConfig.CHUNK_LENGTH_DEFAULT, Integer.MAX_VALUE);
 
-    /** The most bytes per second with which a leader sends a snapshot to a follower. */
+    /** The most bytes per second with which a leader sends a snapshot. If unset, only the load limits it. */
     public NodeContext snapshotTransferRate(final int value)
     {
         return set(SNAPSHOT_TRANSFER_RATE, value);
