@@ -149,6 +149,14 @@ final class UpgradeRules
         return findings.stream().anyMatch(finding -> !finding.isResult() && finding.contradicts(ledger));
     }
 
+    /** Only the member's own log counts. A later leader may have recorded the failure while the member was away. */
+    private boolean hasFailedAgainstItsLog()
+    {
+        final long index = ledger.appliedIndex;
+        return ledger.failed.containsKey(index) && findings.stream().anyMatch(finding -> finding.index() > index) &&
+            findings.stream().noneMatch(finding -> !finding.isResult() && index == finding.index());
+    }
+
     private boolean isRecorded(final long index, final int call)
     {
         return findings.stream().anyMatch(
@@ -281,8 +289,7 @@ final class UpgradeRules
         }
         else
         {
-            check(hasMissedFailure() || !isDecided() &&
-                findings.stream().anyMatch(finding -> finding.index() > ledger.failed.lastKey()),
+            check(hasMissedFailure() || hasFailedAgainstItsLog(),
                 "a member stops only if its log contradicts it (" + stop.getMessage() + ")", ledger.appliedIndex);
         }
     }
