@@ -305,6 +305,11 @@ final class Replicator
         {
             leaveSnapshot(matchIndex + 1);
         }
+        else if (matchIndex >= snapshot.index())
+        {
+            // A peer that has restarted with the whole snapshot never reports it as installed.
+            snapshot.stop();
+        }
         checkInvariants();
     }
 

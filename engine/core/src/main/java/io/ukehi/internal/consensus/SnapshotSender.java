@@ -208,6 +208,12 @@ final class SnapshotSender
             state.events.onRefused(peerId, "snapshot status for unknown chunks");
             return;
         }
+        if (!isAccepted && 0 == wanted && wantedChunk > 0)
+        {
+            // A peer without room drops its chunks again and again. The newest snapshot keeps less log for it.
+            stop();
+            return;
+        }
         if (!isAccepted)
         {
             isAccepted = true;

@@ -162,7 +162,7 @@ final class ReplicaSnapshots
     /** Loads a slice. Returns work done. */
     int doLoad(final Raft raft, final long nowNs)
     {
-        collect(raft);
+        collect(raft, nowNs);
         retention.onCycle(raft, 0, load.manifest().contentLength(), nowNs);
         final int chunks = load.doWork(nowNs);
         if (!load.isEnded())
@@ -221,7 +221,7 @@ final class ReplicaSnapshots
     {
         exchange.onCommitted(raft.commitIndex());
         observe(raft, nowNs);
-        if (collect(raft))
+        if (collect(raft, nowNs))
         {
             return 1;
         }
@@ -244,6 +244,7 @@ final class ReplicaSnapshots
         schedule.stateLength = Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, nowNs);
         schedule.isShortOfSpace = retention.isShortOfSpace();
+        schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
@@ -267,7 +268,7 @@ final class ReplicaSnapshots
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
-    private boolean collect(final Raft raft)
+    private boolean collect(final Raft raft, final long nowNs)
     {
         final SnapshotOutput ended = store.doWork();
         if (null == ended)
@@ -276,7 +277,7 @@ final class ReplicaSnapshots
         }
         if (ended == output)
         {
-            onEnded(raft);
+            onEnded(raft, nowNs);
         }
         else
         {
@@ -513,7 +514,7 @@ final class ReplicaSnapshots
         }
     }
 
-    private void onEnded(final Raft raft)
+    private void onEnded(final Raft raft, final long nowNs)
     {
         final SnapshotOutput.Outcome outcome = output.outcome();
         taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
@@ -530,6 +531,10 @@ final class ReplicaSnapshots
             }
             store.putNote(taken, applier.unapplied().encode(taken.index()));
             retention.onTaken(raft);
+        }
+        else
+        {
+            schedule.onFailed(nowNs);
         }
     }
 

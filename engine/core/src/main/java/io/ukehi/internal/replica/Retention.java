@@ -13,7 +13,7 @@ import io.ukehi.raft.Role;
  *   <li>Every member keeps a short tail of log, for subscribers, and for followers in case it becomes the leader.</li>
  *   <li>A leader keeps log for an absent member up to the length of the snapshot, which it would send otherwise. For
  *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
- *   <li>An older snapshot stays while it is short, or the log continues it.</li>
+ *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state.</li>
  * </ul>
  * A member that is short of space keeps only what answering members need, and on a full disk not even that. What a
  * user has set stays in any case. Duty-cycle thread.
@@ -38,6 +38,8 @@ final class Retention
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
     private boolean isShortOfSpace;
+    /** Free bytes of the disk at the last look. */
+    long freeLength = Long.MAX_VALUE;
 
     Retention(final SnapshotPolicy policy, final SnapshotStore store, final RaftLog log, final CatchUp catchUp)
     {
@@ -62,8 +64,9 @@ final class Retention
         }
         hasLooked = true;
         lookedNs = nowNs;
+        freeLength = store.freeLength();
         isShortOfSpace = policy.isAdaptive() &&
-            (log.isFull() || store.freeLength() < 1.5 * stateLength + RESERVE_SEGMENTS * policy.segmentLength());
+            (log.isFull() || freeLength < 1.5 * stateLength + RESERVE_SEGMENTS * policy.segmentLength());
         // A received snapshot is in the store before it has replaced the state.
         if (null == store.newest() || store.newest().index() > appliedIndex || store.isNewestDamaged())
         {
@@ -74,24 +77,28 @@ final class Retention
         {
             keptFrom = keepFrom(raft);
         }
-        removeNeedless();
+        removeNeedless(raft);
     }
 
     /** A snapshot of this member's state has become durable. */
     void onTaken(final Raft raft)
     {
         keptFrom = keepFrom(raft);
-        removeNeedless();
+        removeNeedless(raft);
     }
 
-    private void removeNeedless()
+    private void removeNeedless(final Raft raft)
     {
         if (keptFrom > log.firstIndex())
         {
             log.purgeTo(keptFrom);
         }
+        if (!isShortOfSpace && 1 == raft.configuration().members().length)
+        {
+            return;
+        }
         store.removeOlder(
-            isShortOfSpace ? Long.MAX_VALUE : log.firstIndex() - 1,
+            isShortOfSpace && SnapshotPolicy.BY_BYTES == policy.tailEntries() ? Long.MAX_VALUE : log.firstIndex() - 1,
             isShortOfSpace ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
     }
 

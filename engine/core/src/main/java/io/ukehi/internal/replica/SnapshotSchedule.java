@@ -50,6 +50,9 @@ final class SnapshotSchedule
     boolean isShortOfSpace;
     /** Expected length of the next snapshot. */
     long stateLength;
+    long freeLength = Long.MAX_VALUE;
+    private boolean hasFailed;
+    private long failedNs;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -95,6 +98,7 @@ final class SnapshotSchedule
             return true;
         }
         final long bytes = appliedBytes - lastBytes;
+        hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS;
         final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
@@ -104,16 +108,18 @@ final class SnapshotSchedule
     }
 
     /** Whether a snapshot is due early, while the disk still has room for it. */
-    boolean isForSpace(final long appliedBytes)
+    private boolean isForSpace(final long appliedBytes)
     {
+        // The snapshot needs room, and so does the log that accrues while it is written.
+        final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
         return isShortOfSpace &&
-            appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), stateLength / 2);
+            appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
     }
 
     private boolean isLongEnough(
         final long entries, final long bytes, final SnapshotManifest newest, final long clusterTimeNs)
     {
-        return bytes >= intervalBytes() || entries >= policy.entries() && bytes >= amortizingBytes() &&
+        return bytes >= intervalBytes() || !hasFailed && entries >= policy.entries() && bytes >= amortizingBytes() &&
             (null == newest || clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS);
     }
 
@@ -234,8 +240,16 @@ final class SnapshotSchedule
     void onBegun(final long appliedBytes, final long nowNs)
     {
         isRequested = false;
+        hasFailed = false;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
+    }
+
+    /** The snapshot has not become durable. The entries that made it due still count, so the next one must wait. */
+    void onFailed(final long nowNs)
+    {
+        hasFailed = true;
+        failedNs = nowNs;
     }
 }

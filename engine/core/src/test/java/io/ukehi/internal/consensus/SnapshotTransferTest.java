@@ -397,4 +397,26 @@ class SnapshotTransferTest
         solo.pass(SoloRaft.HEARTBEAT_NS);
         assertEquals(1, said().size(), "and the next one is offered");
     }
+
+    /** A follower without room begins again and again. The same snapshot would keep all later log for ever. */
+    @Test
+    void shouldLetASnapshotGoWhoseFollowerHasDroppedItsChunks()
+    {
+        leadAndRefuse();
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.RECEIVING, solo.raft.term(), 1, 8, 40, 42));
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.BUSY, solo.raft.term(), 1, 8, 0, 0));
+        assertEquals("", disk.done);
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.RECEIVING, solo.raft.term(), 1, 8, 0, 2));
+        assertEquals("closed", disk.done);
+    }
+
+    @Test
+    void shouldLetASnapshotGoWhoseFollowerHasRestartedWithIt()
+    {
+        leadAndRefuse();
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.RECEIVING, solo.raft.term(), 1, 8, 40, 42));
+        solo.pass(SoloRaft.HEARTBEAT_NS);
+        solo.accept(2, 0, 2, 77, 8);
+        assertEquals("closed", disk.done);
+    }
 }

@@ -199,4 +199,30 @@ class SnapshotScheduleTest
         member.apply(3_001);
         assertEquals(List.of(3_001L), member.taken);
     }
+
+    @Test
+    void shouldTakeOneWhileTheDiskStillHasRoomForIt()
+    {
+        final Member member = byBytes(100_000);
+        member.schedule.isAtOwnTime = true;
+        member.schedule.isShortOfSpace = true;
+        for (long index = 1; member.taken.isEmpty(); index++)
+        {
+            member.schedule.freeLength = 130_000 - 10 * index;
+            member.apply(index);
+        }
+        assertTrue(member.schedule.freeLength > 120_000, "free: " + member.schedule.freeLength);
+    }
+
+    @Test
+    void shouldPauseAfterASnapshotThatHasFailed()
+    {
+        final SnapshotSchedule schedule = byBytes(0).schedule;
+        schedule.isAtOwnTime = true;
+        assertTrue(schedule.isDue(10_000, 0, 100, null, 0));
+        schedule.onBegun(100, 0);
+        schedule.onFailed(5);
+        assertFalse(schedule.isDue(10_001, 0, 110, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
+        assertTrue(schedule.isDue(10_001, 0, 110, null, SnapshotPolicy.MIN_LOG_WAIT_NS + 5));
+    }
 }
