@@ -116,7 +116,7 @@ class CommandsPageTest
 
     private static String othersOptions()
     {
-        final Path benchmarks = Repository.ROOT.resolve("benchmarks/src/main/java/io/ukehi/benchmarks/cluster");
+        final Path benchmarks = Repository.ROOT.resolve("benchmarks/src/main/java/io/ukehi/benchmarks");
         try (Stream<Path> files = Files.walk(benchmarks))
         {
             return files.filter(file -> file.toString().endsWith(".java")).map(Manual::read)

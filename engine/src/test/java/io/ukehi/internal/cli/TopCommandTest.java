@@ -26,6 +26,8 @@ class TopCommandTest
             .memberId(1)
             .members("1=localhost:" + FreePorts.pick() + ":" + FreePorts.pick())
             .dataDirectoryName(directory.toString())
+            // The check after the put would be committed between the two updates.
+            .checkIntervalNs(0)
             .stateMachine(new KvStateMachine());
         final ByteArrayOutputStream output = new ByteArrayOutputStream();
         final PrintStream out = System.out;
