@@ -94,9 +94,9 @@ final class NodeAdmin
             case TRANSFER_LEADERSHIP -> answer.onEnded(transferTo(targetId));
             case ADD_MEMBER, ADD_LEARNER, REMOVE_MEMBER, REPLACE_MEMBER, PROMOTE_MEMBER ->
                 changes.change(operation, targetId, member, clock.nanoTime(), answer);
-            case HOLD_RULES_VERSION -> versions.change(raft.rules()::hold, clock.nanoTime(), answer);
-            case RAISE_RULES_VERSION -> versions.change(() -> raft.rules().raise(targetId), clock.nanoTime(), answer);
-            case RELEASE_RULES_VERSION -> versions.change(raft.rules()::release, clock.nanoTime(), answer);
+            case HOLD_RULES_VERSION -> versions.hold(clock.nanoTime(), answer);
+            case RAISE_RULES_VERSION -> versions.raise(targetId, clock.nanoTime(), answer);
+            case RELEASE_RULES_VERSION -> versions.release(clock.nanoTime(), answer);
             case LIST_MEMBERS -> answer.onEnded(AdminCode.DONE, changes.describe());
             // ClientService lists the senders.
             case LIST_SENDERS, NULL_VAL -> answer.onEnded(AdminCode.UNSUPPORTED);

@@ -19,7 +19,9 @@ final class VersionChanges
     /** A leader accepts a restarted member at its first introduction after the earlier run was silent for 2.5 s. */
     private static final long RESTART_NS = TimeUnit.SECONDS.toNanos(4);
 
-    private record Request(LongSupplier proposal, long term, long askedNs, NodeAdmin.Answer answer)
+    /** @param awaitsRestarts whether it waits for a restarting member even if it would not be refused. */
+    private record Request(
+        LongSupplier proposal, boolean awaitsRestarts, long term, long askedNs, NodeAdmin.Answer answer)
     {
     }
 
@@ -38,15 +40,33 @@ final class VersionChanges
         this.timeoutNs = timeoutNs;
     }
 
-    /** @param proposal a request of {@link io.ukehi.internal.consensus.RulesControl}. */
-    void change(final LongSupplier proposal, final long nowNs, final NodeAdmin.Answer answer)
+    /** A hold does not wait unless it must, because the restarted member may be the last one that a raise needs. */
+    void hold(final long nowNs, final NodeAdmin.Answer answer)
+    {
+        add(raft.rules()::hold, false, nowNs, answer);
+    }
+
+    /** @param version as in {@link io.ukehi.internal.consensus.RulesControl#raise}. */
+    void raise(final int version, final long nowNs, final NodeAdmin.Answer answer)
+    {
+        add(() -> raft.rules().raise(version), false, nowNs, answer);
+    }
+
+    /** A release is never refused. Without a wait, its answer would name a version that is about to be replaced. */
+    void release(final long nowNs, final NodeAdmin.Answer answer)
+    {
+        add(raft.rules()::release, true, nowNs, answer);
+    }
+
+    private void add(
+        final LongSupplier proposal, final boolean awaitsRestarts, final long nowNs, final NodeAdmin.Answer answer)
     {
         if (MAX_REQUESTS == requests.size())
         {
             answer.onEnded(AdminCode.IN_PROGRESS, "too many requests wait at the leader");
             return;
         }
-        requests.add(new Request(proposal, raft.term(), nowNs, answer));
+        requests.add(new Request(proposal, awaitsRestarts, raft.term(), nowNs, answer));
     }
 
     /** Returns work done. */
@@ -73,7 +93,7 @@ final class VersionChanges
     {
         // A script asks as soon as the last member of a rollout is ready.
         final boolean mayWait = raft.rules().isMemberRestarting() && nowNs - request.askedNs < RESTART_NS;
-        if (isPutOff && mayWait)
+        if ((isPutOff || request.awaitsRestarts) && mayWait)
         {
             return 0;
         }

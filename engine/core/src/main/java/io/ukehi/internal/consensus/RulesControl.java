@@ -126,9 +126,19 @@ public final class RulesControl
         return agreed.withRulesHeld(true);
     }
 
-    /** If only some members know a higher version, the operator must learn who is in the way. */
+    /**
+     * If only some members know a higher version, the operator must learn who is in the way. An absent member may be
+     * the only one that knows it, so without that member "nothing to raise" would be a guess.
+     */
     private int wanted(final Configuration current)
     {
+        for (final int id : current.members())
+        {
+            if (!state.heard.isPresent(id))
+            {
+                throw stays(current, absence(id));
+            }
+        }
         final int common = common(current);
         return common > current.rulesVersion() ?
             common : Arrays.stream(current.members()).map(this::highestOf).reduce(common, Math::max);
@@ -136,10 +146,9 @@ public final class RulesControl
 
     private Configuration raised(final Configuration current, final int version)
     {
-        final String stays = "state machine version " + current.rulesVersion() + " stays in force, because ";
         if (version < current.rulesVersion())
         {
-            throw new IllegalArgumentException(stays + "the state may depend on it. To return to version " + version +
+            throw stays(current, "the state may depend on it. To return to version " + version +
                 ", restore a backup of that version");
         }
         for (int i = 0; version > current.rulesVersion() && i < current.members().length; i++)
@@ -147,15 +156,21 @@ public final class RulesControl
             final int id = current.members()[i];
             if (!state.heard.isPresent(id))
             {
-                throw new IllegalArgumentException(stays + absence(id));
+                throw stays(current, absence(id));
             }
             if (highestOf(id) < version)
             {
-                throw new IllegalArgumentException(stays + "member " + id + " knows only versions up to " +
+                throw stays(current, "member " + id + " knows only versions up to " +
                     highestOf(id) + ": start it with a program that knows version " + version);
             }
         }
         return current.withRulesVersion(version);
+    }
+
+    private static IllegalArgumentException stays(final Configuration current, final String cause)
+    {
+        return new IllegalArgumentException(
+            "state machine version " + current.rulesVersion() + " stays in force, because " + cause);
     }
 
     private int common(final Configuration current)
