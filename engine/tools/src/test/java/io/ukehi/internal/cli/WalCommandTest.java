@@ -9,6 +9,7 @@ import io.ukehi.internal.log.HardStateFile;
 import io.ukehi.internal.log.IdentityFile;
 import io.ukehi.internal.log.LogConfig;
 import io.ukehi.internal.log.SegmentedLog;
+import io.ukehi.internal.raft.EntryType;
 import io.ukehi.internal.replica.MemberDirectory;
 import io.ukehi.internal.snapshot.SnapshotConfig;
 import io.ukehi.internal.snapshot.SnapshotManifest;
@@ -19,6 +20,7 @@ import io.ukehi.log.CorruptionPolicy;
 import io.ukehi.log.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,7 @@ class WalCommandTest
 {
     private static final int SEGMENT_LENGTH = 16 * 1024;
     private static final int LAST_INDEX = 400;
+    private static final int UNKNOWN_TYPE = 99;
     private static final String SECOND = "wal-00000001.seg";
 
     @TempDir
@@ -566,6 +569,49 @@ class WalCommandTest
         {
             assertTrue(held.list().length > 0);
             assertTrue(run(1, "wal", "salvage", directory.toString(), target.toString()).contains("in use"));
+        }
+    }
+
+    /** A new type of entry fails this test until it has a name. Scripts read the number in JSON, which must stay. */
+    @Test
+    void shouldDumpEachTypeWithItsOwnNameAsTextAndWithItsNumberAsJson() throws IllegalAccessException
+    {
+        final List<Integer> types = new ArrayList<>();
+        for (final Field constant : EntryType.class.getFields())
+        {
+            types.add(constant.getInt(null));
+        }
+        types.add(UNKNOWN_TYPE);
+        writeEntriesOf(types);
+
+        final List<String> names =
+            run(0, "wal", "dump", target.toString()).lines().map(line -> line.strip().split(" {2}")[4]).toList();
+        assertEquals(List.of("type " + UNKNOWN_TYPE), names.stream().filter(name -> name.startsWith("type")).toList());
+        assertEquals(types.size(), names.stream().distinct().count());
+        assertEquals(List.of("no-op", "command", "bare command"),
+            Stream.of(1, 2, 3).map(type -> names.get(types.indexOf(type))).toList());
+        assertEquals(types, run(0, "wal", "dump", target.toString(), "--json").lines()
+            .map(line -> Integer.valueOf(line.replaceAll(".*\"type\":(\\d+),.*", "$1"))).toList());
+    }
+
+    private void writeEntriesOf(final List<Integer> types)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[1]);
+        try (FileStorage storage = FileStorage.open(target))
+        {
+            final long logId = IdentityFile.claim(storage, 7, 1, 3, 55);
+            try (HardStateFile hardState = HardStateFile.open(storage); SegmentedLog log = open(storage, logId))
+            {
+                hardState.store(1, 2);
+                for (final int type : types)
+                {
+                    while (log.append(type, 1, (1L << 32) + log.lastIndex() + 1, 0, payload, 0, 1) < 0)
+                    {
+                        pump(log);
+                    }
+                }
+                pump(log);
+            }
         }
     }
 }

@@ -122,7 +122,21 @@ final class WalDumpCommand implements Callable<Integer>
         {
             case EntryType.NO_OP -> "no-op";
             case EntryType.COMMAND -> "command";
-            case WalEntry.TYPE_OF_OLDER -> "bare command";
+            case EntryType.BARE_COMMAND -> "bare command";
+            case EntryType.SESSION_OPEN -> "session open";
+            case EntryType.SESSION_CLOSE -> "session close";
+            case EntryType.SESSION_COMMAND -> "session command";
+            case EntryType.SESSION_KEEP_ALIVE -> "keep-alive";
+            case EntryType.CONFIGURATION -> "configuration";
+            case EntryType.TIMER -> "timer";
+            case EntryType.NAMED_SESSION_OPEN -> "named session open";
+            case EntryType.KEYED_COMMAND -> "keyed command";
+            case EntryType.SETTLE -> "settle";
+            case EntryType.NUMBERED_COMMAND -> "numbered command";
+            case EntryType.REMOVE_SENDER -> "remove sender";
+            case EntryType.SENDER_OPEN -> "sender open";
+            case EntryType.NEXT_NUMBER_COMMAND -> "next-number command";
+            case EntryType.DECISION -> "decision";
             case EntryType.CHECK -> "check";
             case EntryType.CHECK_RESULT -> "check result";
             case EntryType.FAILURE -> "failure";
