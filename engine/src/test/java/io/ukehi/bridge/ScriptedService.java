@@ -216,7 +216,30 @@ public class ScriptedService implements ClusteredService
     public void onSessionClose(final ClientSession session, final long timestamp, final CloseReason reason)
     {
         assertNull(cluster.getClientSession(session.id()));
+        terminateIf("keep fatal close " + session.id());
         events.add("close " + session.id() + " " + reason);
+    }
+
+    @Override
+    public void onNewLeadershipTermEvent(
+        final long term,
+        final long position,
+        final long timestamp,
+        final long basePosition,
+        final int leaderId,
+        final int logSessionId,
+        final TimeUnit unit,
+        final int appVersion)
+    {
+        terminateIf("keep fatal term " + term);
+    }
+
+    private void terminateIf(final String event)
+    {
+        if (events.contains(event))
+        {
+            throw new AgentTerminationException();
+        }
     }
 
     @Override

@@ -277,6 +277,14 @@ final class LeaderDecisions implements Decider
     }
 
     @Override
+    public void onCommandSkipped(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    {
+        host.onEntry(header.clusterTimeNs());
+        host.skip(() -> sessions.onCommandSkipped(header.sessionId(), buffer, offset, length));
+    }
+
+    @Override
     public int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
     {
         host.onEntry(header.clusterTimeNs());

@@ -6,6 +6,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.ukehi.internal.aeron.AeronVersions;
 import io.ukehi.internal.statemachine.Pushes;
 import io.ukehi.raft.Role;
+import io.ukehi.statemachine.Callback;
 import io.ukehi.statemachine.CommandHeader;
 import io.ukehi.statemachine.Reply;
 import io.ukehi.statemachine.Services;
@@ -246,6 +247,26 @@ public final class ServiceBridge implements StateMachine
         sessions.onNewTerm();
         decisions.onNewTerm(header.index());
         sessions.afterEvents();
+    }
+
+    /** Only the service misses the event. The bridge's own sessions, timer and term follow the log as always. */
+    @Override
+    public void onSkipped(final CommandHeader header, final Callback callback, final long id)
+    {
+        host.skip(() ->
+        {
+            switch (callback)
+            {
+                case TIMER -> onTimer(header, id);
+                case NEW_TERM -> onNewTerm(header);
+                // Only the service would see the reason.
+                case SESSION_CLOSED -> onSessionClosed(id, header.clusterTimeNs(), SessionEnd.CLOSED_BY_CLIENT);
+                case COMMAND, SESSION_OPENED, RULES_VERSION_RAISED ->
+                {
+                    // A command needs its bytes, so it goes to the decisions. The bridge has no use for the others.
+                }
+            }
+        });
     }
 
     @Override

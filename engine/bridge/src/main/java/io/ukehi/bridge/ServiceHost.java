@@ -70,6 +70,7 @@ final class ServiceHost implements AutoCloseable
     private long leadingTerm = -1;
     /** Whether the service handles an event of the log, and so may send messages and set timers. */
     private boolean isInEvent;
+    private boolean isSkipping;
 
     ServiceHost(
         final int memberId,
@@ -233,6 +234,20 @@ final class ServiceHost implements AutoCloseable
         }
     }
 
+    /** Does the bridge's part of a call that an operator has passed over. The service gets none of its events. */
+    void skip(final Runnable call)
+    {
+        isSkipping = true;
+        try
+        {
+            call.run();
+        }
+        finally
+        {
+            isSkipping = false;
+        }
+    }
+
     void onNewTerm(final CommandHeader entry)
     {
         // The service starts before the term that it may lead.
@@ -260,6 +275,10 @@ final class ServiceHost implements AutoCloseable
     /** Without a lambda, because timers may be as frequent as messages. */
     void onTimer(final long timerId)
     {
+        if (isSkipping)
+        {
+            return;
+        }
         beginEvent(0);
         try
         {
@@ -275,6 +294,10 @@ final class ServiceHost implements AutoCloseable
     /** @param session null for a message of the service itself, or of the embedding program. */
     void onMessage(final BridgeSession session, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (isSkipping)
+        {
+            return;
+        }
         final UnsafeBuffer frame = message.put(buffer, offset, length, state.position);
         putSessionHeader(frame, FRAME, null == session ? Aeron.NULL_VALUE : session.id());
         beginEvent(length);
@@ -308,6 +331,10 @@ final class ServiceHost implements AutoCloseable
 
     private void event(final Runnable call)
     {
+        if (isSkipping)
+        {
+            return;
+        }
         beginEvent(0);
         guarded(call);
         endEvent();

@@ -84,6 +84,20 @@ final class SessionRouter
         host.onMessage(session, buffer, offset, length);
     }
 
+    /**
+     * A gateway asks only once for the end of a session, whose client is gone. Any other command can be left out: a
+     * client that gets no session gives up, and the service must not get messages of one that it has not seen open.
+     */
+    void onCommandSkipped(final long owner, final DirectBuffer buffer, final int offset, final int length)
+    {
+        command.wrap(buffer, offset, length);
+        if (state.isGateway(owner) && length >= MessageHeaderDecoder.ENCODED_LENGTH &&
+            SessionCloseEventDecoder.TEMPLATE_ID == header.wrap(command, 0).templateId())
+        {
+            onGatewayCommand(owner);
+        }
+    }
+
     private BridgeSession add(
         final long owner, final int streamId, final String group, final String channel, final byte[] principal)
     {

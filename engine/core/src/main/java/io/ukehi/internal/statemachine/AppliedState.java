@@ -93,6 +93,12 @@ final class AppliedState
                 undo("onCommand", thrown);
             }
         }
+        else
+        {
+            services.open();
+            run("onSkipped", () -> services.decider.onCommandSkipped(header, entry.buffer(), offset, length));
+            services.close();
+        }
         reply.clear();
         failedCommand = new FailedCommand(session, sessionId, correlationId);
         return false;

@@ -96,6 +96,15 @@ public interface Decider
         throw new UnsupportedOperationException("this state machine makes no decisions");
     }
 
+    /**
+     * Follows {@code onSkipped} for a command, with the bytes that the state machine has not got. It may use the
+     * engine's services.
+     */
+    default void onCommandSkipped(
+        final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
+    {
+    }
+
     /** Applies a committed decision, and returns the number of events that it had. It may use the engine's services. */
     default int apply(final CommandHeader header, final DirectBuffer buffer, final int offset, final int length)
     {
