@@ -128,6 +128,12 @@ final class OldCopyCheck
         return !isWaiting || isOwnLogComplete(!isRequired);
     }
 
+    /** Another voter may accept this run before the leader does, which drops its acknowledgements until then. */
+    boolean isAwaitingLeader()
+    {
+        return isWaiting && state.hasLeader() && !state.isLeader() && !answers.containsKey(state.leaderId());
+    }
+
     private boolean isOwnLogComplete(final boolean isSilenceExcused)
     {
         return isComplete(state.log.termAt(state.log.durableIndex()), state.log.durableIndex(), isSilenceExcused);

@@ -719,10 +719,10 @@ public final class Raft implements PeerHandler
         return witnesses.isWaiting();
     }
 
-    /** Whether that wait keeps this node from votes and acknowledgements, or from standing. */
+    /** Whether that wait keeps this node from voting or standing, or its acknowledgements from counting. */
     public boolean isHeldByVoters()
     {
-        return !witnesses.isOwnLogComplete();
+        return !witnesses.isOwnLogComplete() || witnesses.isAwaitingLeader();
     }
 
     /** Elections this node has stood in, pre-votes not counted. */

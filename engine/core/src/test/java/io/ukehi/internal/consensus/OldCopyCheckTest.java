@@ -68,6 +68,45 @@ class OldCopyCheckTest
     }
 
     @Test
+    void shouldBeHeldUntilTheLeaderHasAcceptedThisRunEvenIfAnotherVoterHas()
+    {
+        start(false);
+        final Introduction unaware = answerOf(2, 1, 1, 2);
+        unaware.knownRunId = 0;
+        hear(2, unaware);
+        solo.append(2, 1, 1, 2, 2, 1, 1);
+        assertTrue(solo.raft.isHeldByVoters());
+
+        hear(3, answerOf(3, 1, 1, 2));
+        assertEquals(2, solo.raft.leaderId());
+        assertTrue(solo.raft.isHeldByVoters(), "the leader still drops this node's acknowledgements");
+
+        hear(2, answerOf(2, 1, 1, 2));
+        assertFalse(solo.raft.isHeldByVoters());
+    }
+
+    @Test
+    void shouldNotBeHeldByASilentVoterWhenTheLeaderOfAnIdleClusterHasAnswered()
+    {
+        start(false);
+        hear(2, answerOf(2, 1, 1, 2));
+        solo.append(2, 1, 1, 2, 2, 1, 1);
+
+        assertFalse(solo.raft.isHeldByVoters());
+    }
+
+    @Test
+    void shouldBeHeldOnlyUntilTheTimeoutWhenNobodyAnswers()
+    {
+        start(false);
+        solo.pass(TIMEOUT_NS - MS);
+        assertTrue(solo.raft.isHeldByVoters());
+
+        solo.pass(MS);
+        assertFalse(solo.raft.isHeldByVoters());
+    }
+
+    @Test
     void shouldHeedALateWitnessUntilItFallsSilent()
     {
         start(false);
