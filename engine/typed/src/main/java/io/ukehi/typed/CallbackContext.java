@@ -16,6 +16,8 @@ final class CallbackContext implements Context
     private static final Refused TIMER_LIMIT = new Refused(Reason.TIMER_LIMIT, "");
     private static final Refused TOPIC_LIMIT = new Refused(Reason.TOPIC_LIMIT, "");
 
+    /** How many timers have fired since the start. It tells the timers of one entry apart. */
+    long timerCount;
     private final Services services;
     private final Encoder encoder;
     private final LongSupplier ids;
@@ -23,6 +25,9 @@ final class CallbackContext implements Context
     private final StreamTypes sessions;
     private CommandHeader header;
     private long timeNs;
+    private boolean isInTimer;
+    /** The index if the present callback is a timer that has asked for it; otherwise 0. */
+    private long indexOfTimer;
 
     CallbackContext(final Services services, final Encoder encoder, final LongSupplier ids)
     {
@@ -43,6 +48,25 @@ final class CallbackContext implements Context
         header = entry;
         timeNs = entry.clusterTimeNs();
         return this;
+    }
+
+    Context beginTimer(final CommandHeader entry)
+    {
+        isInTimer = true;
+        timerCount++;
+        return of(entry);
+    }
+
+    void endTimer()
+    {
+        isInTimer = false;
+        indexOfTimer = 0;
+    }
+
+    /** Whether the present callback is a timer that may have taken this key from {@link #index()}. */
+    boolean isIndexOfTimer(final Object key)
+    {
+        return 0 != indexOfTimer && key instanceof final Long number && indexOfTimer == number;
     }
 
     EventContext at(final long clusterTimeNs)
@@ -128,6 +152,7 @@ final class CallbackContext implements Context
     @Override
     public long index()
     {
+        indexOfTimer = isInTimer ? header.index() : 0;
         return header.index();
     }
 

@@ -38,13 +38,15 @@ public final class Table<K, V>
     private final FirstVersion since;
     private final Place aKey;
     private final Place aValue;
+    private final IndexRow indexRow;
 
     Table(
         final BufferTable rows,
         final KeyCodec<K> keys,
         final Codec<V> values,
         final TypedMachine<?, ?, ?> machine,
-        final FirstVersion since)
+        final FirstVersion since,
+        final IndexRow indexRow)
     {
         this.rows = rows;
         this.keys = keys;
@@ -52,6 +54,7 @@ public final class Table<K, V>
         this.machine = machine;
         this.encoder = machine.encoder;
         this.since = since;
+        this.indexRow = indexRow;
         this.aKey = new Place(encoder, "a key of table " + rows.number());
         this.aValue = new Place(encoder, "a value of table " + rows.number());
     }
@@ -110,6 +113,7 @@ public final class Table<K, V>
         {
             return Optional.empty();
         }
+        indexRow.onRead(key);
         final int keyLength = encode(key);
         if (!DirectBuffer.SHOULD_BOUNDS_CHECK)
         {
@@ -124,7 +128,12 @@ public final class Table<K, V>
     /** Returns whether the table has a key, without decoding its value. */
     public boolean contains(final K key)
     {
-        return exists() && BufferTable.NOT_FOUND != rows.valueLength(encoder.key.bytes, 0, encode(key));
+        if (!exists())
+        {
+            return false;
+        }
+        indexRow.onRead(key);
+        return BufferTable.NOT_FOUND != rows.valueLength(encoder.key.bytes, 0, encode(key));
     }
 
     /**
@@ -142,7 +151,9 @@ public final class Table<K, V>
         }
         final int keyLength = encode(key);
         final int valueLength = encoder.encode(values, value, encoder.value, aValue);
-        return rows.put(encoder.key.bytes, 0, keyLength, encoder.value.bytes, 0, valueLength);
+        final boolean isNew = rows.put(encoder.key.bytes, 0, keyLength, encoder.value.bytes, 0, valueLength);
+        indexRow.onPut(key, isNew);
+        return isNew;
     }
 
     /** Removes the row of a key, and returns whether there was one. */

@@ -148,7 +148,7 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
         final FirstVersion since = new FirstVersion(encoder);
         declare("keys of table " + number, keys, since);
         declare("values of table " + number, values, since);
-        return new Table<>(rows, keys, values, this, since);
+        return new Table<>(rows, keys, values, this, since, new IndexRow(number, context, services()));
     }
 
     /**
@@ -332,7 +332,14 @@ public abstract class TypedMachine<C, Q, R> extends TableMachine
     @Override
     protected final void applyTimer(final CommandHeader header, final long timerId)
     {
-        applyTimer(timerId, context.of(header));
+        try
+        {
+            applyTimer(timerId, context.beginTimer(header));
+        }
+        finally
+        {
+            context.endTimer();
+        }
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.ukehi.typed;
 import io.ukehi.statemachine.SessionEnd;
 import io.ukehi.table.RefusedException;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,7 @@ class EventsTest
     {
         final TypedTester<Long, Long, Long> tester = TypedTester.of(factory);
         LongStream.rangeClosed(1, 22).forEach(i -> tester.apply(i * gapMs));
+        tester.allowReports("newUniqueId()");
         tester.jump(Duration.ofMinutes(isOutage ? 1 : 0));
         tester.advance(Duration.ofMinutes(1));
         return tester.machine(Holds.class).holds.size();
@@ -78,6 +81,49 @@ class EventsTest
         assertEquals(22, secondHolds(HoldsByIndex::new, 1000, false));
         assertEquals(1, secondHolds(HoldsByIndex::new, 1000, true));
         assertEquals(22, secondHolds(Holds::new, 1, true));
+    }
+
+    /** Three timers are due together. The machine calls the given code for each. */
+    private static TypedTester<Long, Long, Long> withTimers(final BiConsumer<Table<Long, Note>, Context> timer)
+    {
+        final TypedTester<Long, Long, Long> tester = TypedTester.of(() -> new Holds()
+        {
+            @Override
+            protected void applyTimer(final long timerId, final Context context)
+            {
+                timer.accept(holds, context);
+            }
+        });
+        LongStream.rangeClosed(1, 3).forEach(tester::apply);
+        return tester;
+    }
+
+    @Test
+    void shouldFailOnceWhenATimerReplacesTheRowThatAnotherHasPutUnderTheirIndex()
+    {
+        final TypedTester<Long, Long, Long> tester =
+            withTimers((holds, context) -> holds.put(context.index(), new Note("second")));
+        assertFails(() -> tester.advance(Duration.ofSeconds(1)), "table 1", "newUniqueId()");
+        assertEquals(1, tester.reports().size());
+    }
+
+    @Test
+    void shouldReportNothingWhenTimersShareARowOnPurpose()
+    {
+        final Note note = new Note("");
+        final List<BiConsumer<Table<Long, Note>, Context>> timers = List.of(
+            (holds, context) -> holds.put(context.index(), new Note(holds.get(context.index()).orElse(note).text + 1)),
+            (holds, context) -> holds.put(context.index(), new Note("" + holds.contains(context.index()))),
+            (holds, context) -> holds.put(0L, new Note("last at " + context.index())),
+            // One of these keys is the index, by chance.
+            (holds, context) -> LongStream.range(0, 100).forEach(key -> holds.put(key, note)),
+            (holds, context) ->
+            {
+                holds.put(context.index(), note);
+                holds.put(context.index(), note);
+                holds.remove(context.index());
+            });
+        timers.forEach(timer -> withTimers(timer).advance(Duration.ofSeconds(1)));
     }
 
     @Test
