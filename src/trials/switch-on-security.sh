@@ -27,7 +27,7 @@ refused()
     fi
 }
 are_quiet() { [ "$(ukehi status | grep -cE 'takes plain datagrams: .*none for [1-9][0-9]+ s')" = 3 ]; }
-named_sessions() { ukehi wal dump "$work/3" --json | grep -c '"type":10,'; }
+named_sessions() { ukehi wal dump "$work/3" | grep -c 'type 10'; }
 
 # Copies files of another CA to all, and gives them time to read those: take FILE...
 take()

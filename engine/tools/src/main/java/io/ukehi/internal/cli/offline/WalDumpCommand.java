@@ -112,17 +112,26 @@ final class WalDumpCommand implements Callable<Integer>
         else
         {
             out.printf("%10d  term %d  token 0x%x  time %d  %s  %d bytes  %s%n", entry.index(), entry.term(),
-                entry.token(), entry.clusterTimeNs(), typeName(entry.type()), length, preview(payload));
+                entry.token(), entry.clusterTimeNs(), typeText(entry.type()), length, preview(payload));
         }
     }
 
-    private static String typeName(final int type)
+    /** Scripts may search for the text that earlier releases printed, so a name only follows a number. */
+    private static String typeText(final int type)
     {
         return switch (type)
         {
             case EntryType.NO_OP -> "no-op";
             case EntryType.COMMAND -> "command";
             case EntryType.BARE_COMMAND -> "bare command";
+            default -> "type " + type + " (" + typeName(type) + ")";
+        };
+    }
+
+    private static String typeName(final int type)
+    {
+        return switch (type)
+        {
             case EntryType.SESSION_OPEN -> "session open";
             case EntryType.SESSION_CLOSE -> "session close";
             case EntryType.SESSION_COMMAND -> "session command";
@@ -140,7 +149,7 @@ final class WalDumpCommand implements Callable<Integer>
             case EntryType.CHECK -> "check";
             case EntryType.CHECK_RESULT -> "check result";
             case EntryType.FAILURE -> "failure";
-            default -> "type " + type;
+            default -> "unknown";
         };
     }
 
