@@ -1,5 +1,6 @@
 package io.ukehi.testkit;
 
+import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.statemachine.VersionNotInForceException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,11 @@ final class Reports
 {
     final List<Throwable> all = new ArrayList<>();
     final List<String> allowed = new ArrayList<>();
-    /** False unless the test has named a version, because tests that hold it back by other means rely on the drop. */
-    boolean failsAtDroppedWrite;
+    /**
+     * Whether a dropped write and a suspected mistake fail the test too. Only a test that names a version or uses a
+     * history is strict, because tests that were written for earlier releases may rely on either.
+     */
+    boolean isStrict;
 
     /** Takes the new reports of members that have made the same step. A report of several members counts once. */
     void takeFrom(final List<? extends MemberInMemory<?>> members)
@@ -40,6 +44,7 @@ final class Reports
     private boolean fails(final Throwable report)
     {
         final boolean isDroppedWrite = report instanceof final VersionNotInForceException early && !early.isRefusal();
-        return (failsAtDroppedWrite || !isDroppedWrite) && allowed.stream().noneMatch(report.toString()::contains);
+        final boolean mayBeIntended = isDroppedWrite || report instanceof SuspectedMistake;
+        return (isStrict || !mayBeIntended) && allowed.stream().noneMatch(report.toString()::contains);
     }
 }

@@ -99,7 +99,7 @@ public final class StateMachineTester<M extends StateMachine>
     private void begin(final int version)
     {
         maxVersion = version;
-        reports.failsAtDroppedWrite = MemberInMemory.HIGHEST != version;
+        reports.isStrict = MemberInMemory.HIGHEST != version;
         members = List.of(start(factory), start(factory));
         versionDrill = new VersionDrill(factory, versionInForce());
         steps.clear();
@@ -429,7 +429,7 @@ public final class StateMachineTester<M extends StateMachine>
                 "put it under version control, and run the test again");
         }
         final History.Findings findings = HistoryFile.read(file).replay(factory, file.toString(), commandTexts);
-        reports.failsAtDroppedWrite = true;
+        reports.isStrict = true;
         reports.add(Stream.concat(findings.otherReplies().stream(), findings.reports().stream()).toList());
     }
 

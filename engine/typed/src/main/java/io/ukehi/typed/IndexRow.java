@@ -1,5 +1,6 @@
 package io.ukehi.typed;
 
+import io.ukehi.internal.assertion.SuspectedMistake;
 import io.ukehi.statemachine.Services;
 
 /**
@@ -49,7 +50,7 @@ final class IndexRow
         else if (index == (Long)key && knowingTimer != context.timerCount && !isReported)
         {
             isReported = true;
-            services.report(new IllegalStateException("a timer has replaced the row that another timer has put into " +
+            services.report(new SuspectedMistake("a timer has replaced the row that another timer has put into " +
                 "table " + tableNumber + " under the key " + index + ", because timers that fire together share " +
                 "context.index(). Take ids from newUniqueId(), behind a new version if the machine is released"));
         }

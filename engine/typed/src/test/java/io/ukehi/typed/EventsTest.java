@@ -68,7 +68,6 @@ class EventsTest
     {
         final TypedTester<Long, Long, Long> tester = TypedTester.of(factory);
         LongStream.rangeClosed(1, 22).forEach(i -> tester.apply(i * gapMs));
-        tester.allowReports("newUniqueId()");
         tester.jump(Duration.ofMinutes(isOutage ? 1 : 0));
         tester.advance(Duration.ofMinutes(1));
         return tester.machine(Holds.class).holds.size();
@@ -93,7 +92,7 @@ class EventsTest
             {
                 timer.accept(holds, context);
             }
-        });
+        }, 0);
         LongStream.rangeClosed(1, 3).forEach(tester::apply);
         return tester;
     }
