@@ -128,9 +128,26 @@ public final class Tree
         }
         locatedPrefix = prefix;
         isFound = false;
-        pathSlots[lastLeafDepth] = count;
+        pathSlots[lastLeafDepth] = TreeNodes.MAX_COUNT == count && lastLeafDepth > 0 ? fillLeftLeaf(leaf) : count;
         leafDepth = lastLeafDepth;
         return Arena.NULL;
+    }
+
+    /**
+     * Moves slots of the full last leaf to its neighbour, and returns how many stay. No rising key reaches the left
+     * half of a split, so the leaves would otherwise take twice the memory.
+     */
+    private int fillLeftLeaf(final long leaf)
+    {
+        final long parent = pathNodes[lastLeafDepth - 1];
+        final int slot = pathSlots[lastLeafDepth - 1];
+        final long left = nodes.child(parent, slot - 1);
+        if (nodes.count(left) < TreeNodes.MAX_COUNT)
+        {
+            nodes.shift(left, leaf, TreeNodes.MAX_COUNT);
+            nodes.putSlot(parent, slot, nodes.prefix(leaf, 0), nodes.record(leaf, 0));
+        }
+        return nodes.count(leaf);
     }
 
     private void locateLastLeaf()
@@ -266,7 +283,7 @@ public final class Tree
             final long right = nodes.child(parent, leftSlot + 1);
             if (nodes.count(left) + nodes.count(right) > TreeNodes.MAX_COUNT)
             {
-                nodes.balance(left, right);
+                nodes.shift(left, right, (nodes.count(left) + nodes.count(right)) / 2);
                 nodes.putSlot(parent, leftSlot + 1, nodes.prefix(right, 0), nodes.record(right, 0));
                 break;
             }

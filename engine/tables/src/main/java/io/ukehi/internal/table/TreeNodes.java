@@ -238,11 +238,11 @@ final class TreeNodes
         free(right);
     }
 
-    void balance(final long left, final long right)
+    /** Moves slots between two neighbours, until the left one has so many. */
+    void shift(final long left, final long right, final int newLeftCount)
     {
         final int leftCount = count(left);
         final int rightCount = count(right);
-        final int newLeftCount = (leftCount + rightCount) / 2;
         final int moved = Math.abs(newLeftCount - leftCount);
         if (newLeftCount > leftCount)
         {
