@@ -21,13 +21,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
-import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
@@ -217,19 +215,7 @@ final class NodeParts implements AutoCloseable, Shutdown.Target
         finally
         {
             // The launching thread closes all open parts after an error, so it must wait for the opening thread.
-            join(opening);
-        }
-    }
-
-    private static void join(final CompletableFuture<Void> opening)
-    {
-        try
-        {
-            opening.join();
-        }
-        catch (final CompletionException ex)
-        {
-            LangUtil.rethrowUnchecked(ex.getCause());
+            NodeStorage.join(opening);
         }
     }
 

@@ -22,13 +22,19 @@ import io.ukehi.internal.storage.BootId;
 import io.ukehi.internal.storage.FileStorage;
 import io.ukehi.internal.storage.Origin;
 import io.ukehi.internal.storage.Storage;
+import io.ukehi.internal.thread.NodeThread;
 import io.ukehi.log.CorruptionPolicy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 
 /** What a member stores: term and vote, the log, and snapshots. */
@@ -65,14 +71,41 @@ final class NodeStorage
             context.storageWrapper.apply(FileStorage.open(path.resolve(MemberDirectory.SNAPSHOT_DIRECTORY)));
     }
 
-    /** Opens log and snapshots. A long log takes minutes. */
+    /** Opens log and snapshots. A long log takes minutes, so another thread verifies the snapshot meanwhile. */
     void open()
     {
-        openLog();
-        openSnapshots();
+        final boolean hasSnapshots = SnapshotStore.isIn(snapshotStorage);
+        final CompletableFuture<Optional<SnapshotManifest>> intact = hasSnapshots ?
+            CompletableFuture.supplyAsync(() -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig()),
+                runnable -> new NodeThread(runnable, context.threadName() + "-snapshots").start()) :
+            CompletableFuture.completedFuture(Optional.empty());
+        try
+        {
+            openLog(hasSnapshots, () -> join(intact).map(SnapshotManifest::index).orElse(0L));
+        }
+        finally
+        {
+            // After an error the caller closes the storage that the other thread reads.
+            intact.exceptionally(ignore -> Optional.empty()).join();
+        }
+        openSnapshots(join(intact).orElse(null));
     }
 
-    private void openLog()
+    /** Waits for a part of the start, and throws what that has thrown. */
+    static <T> T join(final CompletableFuture<T> part)
+    {
+        try
+        {
+            return part.join();
+        }
+        catch (final CompletionException ex)
+        {
+            LangUtil.rethrowUnchecked(ex.getCause());
+            throw ex;
+        }
+    }
+
+    private void openLog(final boolean hasSnapshots, final LongSupplier intactIndex)
     {
         logConfig = new LogConfig()
             .segmentLength(context.segmentLength())
@@ -82,9 +115,8 @@ final class NodeStorage
             .corruptionPolicy(context.corruptionPolicy())
             .hasPeers(hasPeers())
             .errorHandler(errors)
-            .hasSnapshots(SnapshotStore.isIn(snapshotStorage))
-            .snapshotIndex(() -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig())
-                .map(SnapshotManifest::index).orElse(0L))
+            .hasSnapshots(hasSnapshots)
+            .snapshotIndex(intactIndex)
             .fsyncPauseNs(context.forcePauseNs())
             .secret(new SecureRandom().nextLong())
             .bootId(BootId.read());
@@ -125,9 +157,9 @@ final class NodeStorage
     }
 
     /** Opens the snapshots after the log, and makes the log continue the newest one. */
-    private void openSnapshots()
+    private void openSnapshots(final SnapshotManifest intact)
     {
-        snapshots = SnapshotStore.open(snapshotStorage, snapshotConfig());
+        snapshots = SnapshotStore.open(snapshotStorage, snapshotConfig(), intact);
         snapshots.errorHandler(errors);
         snapshots.damaged().forEach(name -> errors.onError(
             new SnapshotException("the snapshot " + name + " was damaged, and set aside")));

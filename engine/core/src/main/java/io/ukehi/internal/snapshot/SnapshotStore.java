@@ -57,10 +57,21 @@ public final class SnapshotStore
      */
     public static SnapshotStore open(final Storage storage, final SnapshotConfig config)
     {
+        return open(storage, config, null);
+    }
+
+    /**
+     * As {@link #open(Storage, SnapshotConfig)}, but does not read one snapshot again.
+     *
+     * @param intact what {@link #newestIntact} has found since the directory was locked; may be null.
+     */
+    public static SnapshotStore open(final Storage storage, final SnapshotConfig config, final SnapshotManifest intact)
+    {
         final SnapshotStore store = new SnapshotStore(storage, config);
         store.find();
         store.removeLeftovers();
-        while (!store.snapshots.isEmpty() && !store.isValid(store.snapshots.getLast()))
+        while (null != store.newest() && (null == intact || !intact.isSame(store.newest())) &&
+            !store.isValid(store.newest()))
         {
             final SnapshotManifest bad = store.snapshots.removeLast();
             store.damaged.add(SnapshotFiles.stem(bad));

@@ -217,6 +217,19 @@ class SnapshotStoreTest
     }
 
     @Test
+    void shouldTrustOnlyTheSnapshotThatWasFoundIntact()
+    {
+        final Snapshots snapshots = new Snapshots(disk);
+        snapshots.take(10, 3);
+        snapshots.take(20, 5);
+        disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(20, Snapshots.term(20)), 2), 700, 3);
+        final SnapshotManifest intact = SnapshotStore.newestIntact(disk, Snapshots.CONFIG).orElseThrow();
+        final SnapshotStore store = SnapshotStore.open(disk, Snapshots.CONFIG, intact);
+        assertEquals(10, store.newest().index());
+        assertEquals(1, store.damaged().size());
+    }
+
+    @Test
     void shouldFallBackWhenAPartIsMissing()
     {
         final Snapshots snapshots = new Snapshots(disk);
