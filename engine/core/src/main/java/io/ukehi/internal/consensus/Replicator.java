@@ -129,6 +129,11 @@ final class Replicator
         {
             return snapshot.doWork();
         }
+        if (snapshot.index() > 0 && (isForked || !isAnswering()))
+        {
+            // The peer has restarted in a transfer, and will not continue it. Nothing else would release the log.
+            snapshot.stop();
+        }
         if (!isStreaming)
         {
             return isProbeOut ? 0 : sendNext(true);

@@ -65,6 +65,8 @@ final class Replicators
                 after[i].resume();
             }
         }
+        before.stream().filter(replicator -> state.membership.positionOf(replicator.peerId) < 0)
+            .forEach(removed -> removed.snapshot.stop());
         replicators = after;
         values = new long[after.length];
     }

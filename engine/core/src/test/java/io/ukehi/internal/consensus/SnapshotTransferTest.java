@@ -5,6 +5,7 @@ import static io.ukehi.internal.raft.Messages.snapshotChunk;
 import static io.ukehi.internal.raft.Messages.snapshotOffer;
 import static io.ukehi.internal.raft.Messages.snapshotStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ukehi.internal.raft.Configuration;
@@ -13,6 +14,7 @@ import io.ukehi.internal.raft.RaftLog;
 import io.ukehi.internal.raft.SnapshotSink;
 import io.ukehi.internal.raft.SnapshotSource;
 import io.ukehi.internal.raft.SnapshotStatus;
+import io.ukehi.raft.Role;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -417,6 +419,40 @@ class SnapshotTransferTest
         solo.raft.step(snapshotStatus(2, SnapshotStatus.RECEIVING, solo.raft.term(), 1, 8, 40, 42));
         solo.pass(SoloRaft.HEARTBEAT_NS);
         solo.accept(2, 0, 2, 77, 8);
+        assertEquals("closed", disk.done);
+    }
+
+    @Test
+    void shouldLetASnapshotGoWhoseFollowerIsRemoved()
+    {
+        leadAndRefuse();
+        solo.accept(3, 1, solo.log.lastIndex());
+        solo.cycle();
+        assertTrue(solo.raft.changeConfiguration(Configuration.ofVoters(1, 3)) > 0);
+        for (int i = 0; i < 4; i++)
+        {
+            solo.cycle();
+            solo.accept(3, 1, solo.log.lastIndex());
+        }
+        assertFalse(solo.raft.configuration().isMember(2));
+        assertEquals("closed", disk.done);
+    }
+
+    @Test
+    void shouldLetASnapshotGoWhoseFollowerHasRestartedAndFallenSilent()
+    {
+        leadAndRefuse();
+        solo.raft.step(snapshotStatus(2, SnapshotStatus.RECEIVING, solo.raft.term(), 1, 8, 40, 42));
+        solo.pass(SoloRaft.HEARTBEAT_NS);
+        solo.accept(2, 0, 2, 77, 0);
+        solo.cycle();
+        assertEquals("", disk.done, "the new process may continue the transfer");
+        for (int round = 2; round < 8; round++)
+        {
+            solo.accept(3, 1, round, 1, solo.log.lastIndex());
+            solo.pass(SoloRaft.HEARTBEAT_NS);
+        }
+        assertEquals(Role.LEADER, solo.raft.role());
         assertEquals("closed", disk.done);
     }
 }
