@@ -144,6 +144,8 @@ final class LogTruncation
         sync.whileResting(() ->
         {
             reads.reset();
+            // The new header would not continue these segments, and a start would take that for damage.
+            supply.deleteAll();
             if (tail.index() >= chain.first().firstIndex)
             {
                 truncate(chain.first().firstIndex);

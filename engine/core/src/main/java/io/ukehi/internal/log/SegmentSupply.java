@@ -160,6 +160,21 @@ final class SegmentSupply implements AutoCloseable
         return 1;
     }
 
+    /** Whether the duty cycle has given up segments whose deletion has not begun. */
+    boolean isDeleting()
+    {
+        return !toDelete.isEmpty();
+    }
+
+    /** Deletes all segments that were given up. The flusher rests. */
+    void deleteAll()
+    {
+        while (isDeleting())
+        {
+            deleteOne();
+        }
+    }
+
     private int sealOne(final long writtenTo)
     {
         final LogSegment segment = toSeal.peek();

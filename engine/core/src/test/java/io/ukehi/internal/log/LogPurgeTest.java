@@ -109,6 +109,22 @@ class LogPurgeTest
     }
 
     @Test
+    void shouldLeaveNoGapWhenItIsResetBeforeTheFlusherHasDeletedWhatWasGivenUp()
+    {
+        final SimDisk disk = new SimDisk();
+        final LogHarness harness = log(disk, Durability.BATCH);
+        harness.append(200);
+        harness.sync();
+        while (harness.log.flush() > 0)
+        {
+            harness.pump();
+        }
+        assertTrue(harness.log.purgeTo(150) > 50);
+        reset(harness);
+        assertEquals(SNAPSHOT_INDEX + 1, log(disk.afterKill(), Durability.BATCH).log.firstIndex());
+    }
+
+    @Test
     void shouldBeTheOldLogOrTheNewOneWhenPowerGoesWhileItIsReset()
     {
         long operations = 0;
