@@ -393,6 +393,12 @@ final class ObservedLog implements RaftLog
     }
 
     @Override
+    public boolean isPurging()
+    {
+        return log.isPurging();
+    }
+
+    @Override
     public void resetTo(
         final long index, final long term, final long token, final long timeNs, final int frameCrc)
     {

@@ -423,8 +423,15 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         {
             chain.removeFirst(gone);
             reads.onPurged();
+            sync.flusher.wake();
         }
         return firstIndex();
+    }
+
+    @Override
+    public boolean isPurging()
+    {
+        return supply.isDeleting();
     }
 
     /** After a crash on the way, the next start has the snapshot and resets the log again. */

@@ -118,6 +118,12 @@ public interface RaftLog
      */
     long purgeTo(long index);
 
+    /** Whether purged entries still wait for their removal, so that another {@link #purgeTo} may remove more. */
+    default boolean isPurging()
+    {
+        return false;
+    }
+
     /** Skips entries, from this one on, that are known not to be {@linkplain EntryType#isNoted noted}. */
     default long nextNoted(final long index)
     {

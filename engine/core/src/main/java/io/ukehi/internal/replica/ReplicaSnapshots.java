@@ -153,6 +153,11 @@ final class ReplicaSnapshots
         return null != load;
     }
 
+    long appliedIndex()
+    {
+        return applier.appliedIndex();
+    }
+
     /** Index of the snapshot that is being loaded. */
     long loadingIndex()
     {

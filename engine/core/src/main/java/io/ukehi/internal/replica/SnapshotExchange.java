@@ -276,6 +276,12 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         }
         if (log.termAt(manifest.index()) != manifest.term())
         {
+            // A reset deletes on the duty cycle, with an fsync for each segment. So the flusher takes what is applied.
+            log.purgeTo(snapshots.appliedIndex() + 1);
+            if (log.isPurging())
+            {
+                return false;
+            }
             SnapshotStart.resetTo(manifest, log);
         }
         snapshots.onInstalled(manifest);
