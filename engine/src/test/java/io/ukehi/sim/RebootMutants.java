@@ -21,7 +21,7 @@ final class RebootMutants
             of("a transfer that was cut stays", 104, "snapshot/SnapshotOutput",
                 "deleteOtherTransfers();", ""),
             of("a large state is written as often as a small one", 105, "replica/SnapshotSchedule",
-                "stateLength / 100.0", "stateLength / 200.0"),
+                "earlierLength) / 100.0", "earlierLength) / 200.0"),
             of("a snapshot is sent more slowly than the log grows", 106, "replica/SnapshotRates",
                 "raft.snapshotRate(sending", "raft.snapshotRate(policy.leastBytesPerSecond() + 0 * sending"),
             of("no log is kept for an absent member", 106, "replica/Retention",

@@ -868,8 +868,8 @@ public final class NodeContext
 
     /**
      * A snapshot is due at multiples of this number of entries, or less often if {@code ukehi.snapshot.log.percent}
-     * says so. If you do not set it, a snapshot is due when the log since the last one is as long as the state. 0 turns
-     * both triggers off. For a {@code ServiceBridge} they are off unless you set this.
+     * says so. If you do not set it, a snapshot is due when the log since the last one is as long as the state was
+     * then. 0 turns both triggers off. For a {@code ServiceBridge} they are off unless you set this.
      */
     public NodeContext snapshotEntries(final long value)
     {

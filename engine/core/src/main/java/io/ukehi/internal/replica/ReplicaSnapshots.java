@@ -175,6 +175,7 @@ final class ReplicaSnapshots
             return chunks;
         }
         final SnapshotManifest loaded = load.complete();
+        schedule.stateLength = stateLength();
         schedule.onBegun(applier.appliedBytes(), nowNs);
         checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
         raft.digests().onLoaded();
@@ -246,13 +247,18 @@ final class ReplicaSnapshots
     private void observe(final Raft raft, final long nowNs)
     {
         hasPeers = raft.configuration().members().length > 1;
-        schedule.stateLength = Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
+        schedule.stateLength = stateLength();
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, nowNs);
         schedule.isShortOfSpace = retention.isShortOfSpace();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
+    }
+
+    private long stateLength()
+    {
+        return Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
     }
 
     /** Whether this member writes a snapshot that is worth a turn. */

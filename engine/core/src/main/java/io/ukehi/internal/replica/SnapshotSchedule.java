@@ -15,9 +15,9 @@ import java.util.function.LongPredicate;
 /**
  * Decides when a replica's next snapshot is due. Duty-cycle thread.
  * <p>
- * By default that is when the log since the last snapshot is as long as the state. So snapshots write no more than the
- * log does, and a start replays about as much as it loads, at any size. A member with checks takes it at its <b>own
- * time</b>.
+ * By default that is when the log since the last snapshot is as long as the state was then. So a snapshot writes no
+ * more than the log that follows it, and a start replays about as much as it loads, at any size. A member with checks
+ * takes it at its <b>own time</b>.
  * <p>
  * Members without checks compare their snapshots, and need <b>common indexes</b>. These depend on the index, the length
  * and the cluster time of the log's entries, and the length of the last snapshot, which are the same on all members.
@@ -51,6 +51,8 @@ final class SnapshotSchedule
     /** Expected length of the next snapshot. */
     long stateLength;
     long freeLength = Long.MAX_VALUE;
+    /** The state's length at the last snapshot, or at the start. */
+    private long earlierLength = Long.MAX_VALUE;
     private boolean hasFailed;
     private long failedNs;
     private boolean isTimed;
@@ -87,7 +89,9 @@ final class SnapshotSchedule
         {
             isTimed = true;
             lastNs = nowNs;
+            earlierLength = Math.min(earlierLength, stateLength);
         }
+        earlierLength = Math.max(earlierLength, null == newest ? 0 : newest.contentLength());
         final long entries = index - (null == newest ? 0 : newest.index());
         if (entries <= 0)
         {
@@ -162,9 +166,10 @@ final class SnapshotSchedule
         return Math.clamp(Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()), 1, policy.maxLogBytes());
     }
 
+    /** The log would never reach the present length of a state that grows as fast. */
     private long amortizingBytes()
     {
-        return (long)(stateLength / 100.0 * policy.logPercent());
+        return (long)(Math.min(stateLength, earlierLength) / 100.0 * policy.logPercent());
     }
 
     /** Whether the log since the last snapshot has so many times {@link #intervalBytes()}. */
@@ -244,6 +249,7 @@ final class SnapshotSchedule
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
+        earlierLength = stateLength;
     }
 
     /** The snapshot has not become durable. The entries that made it due still count, so the next one must wait. */
