@@ -20,7 +20,7 @@ final class SkippedSnapshots
 
     void add(final SnapshotSchedule schedule, final long index, final long appliedBytes, final long nowNs)
     {
-        if (0 == count || policy.isByBytes() && appliedBytes - lastBytes >= schedule.intervalBytes() ||
+        if (0 == count || policy.isByBytes() && schedule.isWorthSkipping(index - lastIndex, appliedBytes - lastBytes) ||
             !policy.isByBytes() && policy.entries() > 0 && 0 == index % policy.entries() && index != lastIndex ||
             policy.bytes() > 0 && appliedBytes - lastBytes >= policy.bytes() ||
             policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs())

@@ -123,8 +123,20 @@ final class SnapshotSchedule
     private boolean isLongEnough(
         final long entries, final long bytes, final SnapshotManifest newest, final long clusterTimeNs)
     {
-        return bytes >= intervalBytes() || !hasFailed && entries >= policy.entries() && bytes >= amortizingBytes() &&
-            (null == newest || clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS);
+        final boolean hasWaited = null == newest || bytes >= policy.maxLogBytes() ||
+            clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS;
+        return bytes >= intervalBytes() || !hasFailed && hasWaited && hasEntries(entries, bytes);
+    }
+
+    private boolean hasEntries(final long entries, final long bytes)
+    {
+        return entries >= policy.entries() && bytes >= amortizingBytes();
+    }
+
+    /** Whether so much log counts as a skipped snapshot. A few long commands are not worth an election. */
+    boolean isWorthSkipping(final long entries, final long bytes)
+    {
+        return bytes >= Math.max(policy.minLogBytes(), amortizingBytes()) || hasEntries(entries, bytes);
     }
 
     private boolean isCommon(
@@ -163,13 +175,14 @@ final class SnapshotSchedule
     {
         // A leader that skips several snapshots would keep as many times the least log.
         final long least = isSkippedByLeader.test(stateLength) ? stateLength : policy.minLogBytes();
-        return Math.clamp(Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()), 1, policy.maxLogBytes());
+        return Math.max(1, Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()));
     }
 
     /** The log would never reach the present length of a state that grows as fast. */
     private long amortizingBytes()
     {
-        return (long)(Math.min(stateLength, earlierLength) / 100.0 * policy.logPercent());
+        final long bytes = (long)(Math.min(stateLength, earlierLength) / 100.0 * policy.logPercent());
+        return Math.min(bytes, policy.maxLogBytes());
     }
 
     /** Whether the log since the last snapshot has so many times {@link #intervalBytes()}. */

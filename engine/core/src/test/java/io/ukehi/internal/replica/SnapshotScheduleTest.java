@@ -225,4 +225,47 @@ class SnapshotScheduleTest
         assertFalse(schedule.isDue(10_001, 0, 110, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
         assertTrue(schedule.isDue(10_001, 0, 110, null, SnapshotPolicy.MIN_LOG_WAIT_NS + 5));
     }
+
+    @Test
+    void shouldTakeOneAtEachDoublingWhenTheStateGrowsAsFastAsItsLog()
+    {
+        final Member member = byBytes(0);
+        member.schedule.isAtOwnTime = true;
+        for (long index = 1; index <= 5_000; index++)
+        {
+            member.schedule.stateLength = 10 * index;
+            member.apply(index);
+        }
+        assertEquals(List.of(400L, 800L, 1_600L, 3_200L), member.taken);
+    }
+
+    /** Each case gives the entries, and the least log of as many entries as it has tens of bytes. */
+    @ParameterizedTest
+    @CsvSource({"100, 4000, 100", "10000, 4000, 400"})
+    void shouldOnlyEndTheWaitForALargeStateWhenTheMostLogIsReached(
+        final long entries, final long minLog, final long distance)
+    {
+        final Member member =
+            new Member(new SnapshotPolicy(entries, 0, 0, 0, 0, 0, 1000).amortized(100, 1).sparing(minLog), 1_000_000);
+        member.schedule.isAtOwnTime = true;
+        member.applyTo(2 * distance);
+        assertEquals(List.of(distance, 2 * distance), member.taken);
+    }
+
+    /** The state has the log of 50 entries, and the least log that of 400. */
+    @ParameterizedTest
+    @CsvSource({"10000, 3", "200, 5"})
+    void shouldCountASkippedSnapshotOnlyAfterTheLeastLogOrEntries(final long entries, final int count)
+    {
+        final SnapshotPolicy policy =
+            new SnapshotPolicy(entries, 0, 0, 0, 0, 0, 1000).amortized(100, Long.MAX_VALUE).sparing(4_000);
+        final Member member = new Member(policy, 500);
+        member.isSkippedByLeader = true;
+        final SkippedSnapshots skipped = new SkippedSnapshots(policy);
+        for (long index = 1; index <= 1_000; index++)
+        {
+            skipped.add(member.schedule, index, 10 * index, 0);
+        }
+        assertEquals(count, skipped.count);
+    }
 }
