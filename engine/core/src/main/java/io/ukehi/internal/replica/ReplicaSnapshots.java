@@ -309,7 +309,7 @@ final class ReplicaSnapshots
     /** A member catches up first. If it needs no common index, it also waits for its turn before it freezes. */
     private boolean isPostponed(final Raft raft, final long nowNs)
     {
-        if (!policy.isByBytes() || isPressing())
+        if (!policy.isByBytes() || isPressing() || schedule.isAtSetLimit(applier.appliedBytes(), nowNs))
         {
             return false;
         }
@@ -392,7 +392,9 @@ final class ReplicaSnapshots
             output.abandon();
             return 1;
         }
-        hasTurn = schedule.isAtOwnTime || isPressing() || !applier.isAppliedDuringSnapshot();
+        // All members reach a set limit together, and freeze without a turn.
+        hasTurn = schedule.isAtOwnTime && !schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
+            isPressing() || !applier.isAppliedDuringSnapshot();
         frozenLength = expectedLength(task);
         turns.end();
         isUrgent = false;
@@ -496,6 +498,7 @@ final class ReplicaSnapshots
             return policy.sliceLength();
         }
         if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, nowNs) ||
+            schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {
             hasTurn = true;

@@ -106,9 +106,20 @@ final class SnapshotSchedule
         final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
-        final boolean isByBytes = policy.bytes() > 0 && bytes >= policy.bytes();
-        final boolean isByTime = policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
-        return (isByLog || isByBytes || isByTime) && entries >= policy.minEntries();
+        return (isByLog || isByLengthOrTime(bytes, nowNs)) && entries >= policy.minEntries();
+    }
+
+    private boolean isByLengthOrTime(final long bytes, final long nowNs)
+    {
+        return policy.bytes() > 0 && bytes >= policy.bytes() ||
+            policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
+    }
+
+    /** Whether the log or the time since the last snapshot began has reached a limit that a user has set. */
+    boolean isAtSetLimit(final long appliedBytes, final long nowNs)
+    {
+        final long bytes = appliedBytes - lastBytes;
+        return isByLengthOrTime(bytes, nowNs) || bytes >= policy.maxLogBytes();
     }
 
     /** Whether a snapshot is due early, while the disk still has room for it. */
