@@ -133,6 +133,11 @@ abstract class ThreeMembers
             }
         }
 
+        void leaveFree(final long length)
+        {
+            disk.capacity(disk.allocated() + length);
+        }
+
         /** Returns all that a new subscriber gets until the member stops. */
         StringBuilder subscribe(final SourceKind kind)
         {

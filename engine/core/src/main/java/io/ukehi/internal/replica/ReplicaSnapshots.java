@@ -168,7 +168,7 @@ final class ReplicaSnapshots
     int doLoad(final Raft raft, final long nowNs)
     {
         collect(raft, nowNs);
-        retention.onCycle(raft, 0, load.manifest().contentLength(), nowNs);
+        retention.onCycle(raft, 0, load.manifest().contentLength(), 0, nowNs);
         final int chunks = load.doWork(nowNs);
         if (!load.isEnded())
         {
@@ -248,11 +248,12 @@ final class ReplicaSnapshots
     {
         hasPeers = raft.configuration().members().length > 1;
         schedule.stateLength = stateLength();
-        retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, nowNs);
+        retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
         schedule.isShortOfSpace = retention.isShortOfSpace();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
+        rates.isShortOfSpace = schedule.isShortOfSpace;
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
     }
 
@@ -321,10 +322,10 @@ final class ReplicaSnapshots
             !turns.isOwn(raft, schedule.stateLength, nowNs);
     }
 
-    /** Whether somebody waits for a snapshot, or the disk needs one. */
+    /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
     private boolean isPressing()
     {
-        return schedule.isRequested || schedule.isShortOfSpace;
+        return schedule.isRequested || retention.isRunningOut() || schedule.isShortOfSpace && !catchUp.isUpToDate();
     }
 
     /**
@@ -341,11 +342,12 @@ final class ReplicaSnapshots
         }
         ask();
         skipped.add(schedule, applier.appliedIndex(), applier.appliedBytes(), nowNs);
-        if (isOffered && !hasHandedOver && (isPressing() || skipped.count >= SPARED))
+        final boolean isWanted = schedule.isRequested || schedule.isShortOfSpace;
+        if (isOffered && !hasHandedOver && (isWanted || skipped.count >= SPARED))
         {
             hasHandedOver = raft.transferLeadership();
         }
-        return !isOffered || raft.isTransferring() || !isPressing() && skipped.count < 2 * SPARED;
+        return !isOffered || raft.isTransferring() || !isWanted && skipped.count < 2 * SPARED;
     }
 
     /** Commands do not wait for the messages to clients and the request keys, which are written last. */

@@ -13,10 +13,12 @@ import io.ukehi.raft.Role;
  *   <li>Every member keeps a short tail of log, for subscribers, and for followers in case it becomes the leader.</li>
  *   <li>A leader keeps log for an absent member up to the length of the snapshot, which it would send otherwise. For
  *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
- *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state.</li>
+ *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state. In the last
+ *   case the log after the previous one stays too, so that a start can do without a damaged newest one.</li>
  * </ul>
- * A member that is short of space keeps only what answering members need, and on a full disk not even that. What a
- * user has set stays in any case. Duty-cycle thread.
+ * On a tight disk the older snapshots go first. If that is not enough, the member is <b>short of space</b>. It then
+ * keeps only what answering members need, and on a full disk not even that. What a user has set stays in any case.
+ * Duty-cycle thread.
  */
 final class Retention
 {
@@ -37,7 +39,10 @@ final class Retention
     private long lookedNs;
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
+    private boolean isTight;
+    private boolean wasRemoving;
     private boolean isShortOfSpace;
+    private boolean isRunningOut;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
 
@@ -55,8 +60,18 @@ final class Retention
         return isShortOfSpace;
     }
 
-    /** @param stateLength expected length of the next snapshot. */
-    void onCycle(final Raft raft, final long appliedIndex, final long stateLength, final long nowNs)
+    /** Whether so little is free that the next snapshot cannot wait for those of other members. */
+    boolean isRunningOut()
+    {
+        return isRunningOut;
+    }
+
+    /**
+     * @param stateLength   expected length of the next snapshot.
+     * @param writtenLength bytes of it that have their room already.
+     */
+    void onCycle(
+        final Raft raft, final long appliedIndex, final long stateLength, final long writtenLength, final long nowNs)
     {
         if (hasLooked && nowNs - lookedNs < (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
         {
@@ -65,41 +80,67 @@ final class Retention
         hasLooked = true;
         lookedNs = nowNs;
         freeLength = store.freeLength();
-        isShortOfSpace = policy.isAdaptive() &&
-            (log.isFull() || freeLength < 1.5 * stateLength + RESERVE_SEGMENTS * policy.segmentLength());
+        final double room = (double)freeLength + writtenLength - RESERVE_SEGMENTS * policy.segmentLength();
+        isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength);
         // A received snapshot is in the store before it has replaced the state.
-        if (null == store.newest() || store.newest().index() > appliedIndex || store.isNewestDamaged())
+        final boolean mayRemove =
+            null != store.newest() && store.newest().index() <= appliedIndex && !store.isNewestDamaged();
+        if (mayRemove)
         {
-            return;
+            removeOlder(raft);
         }
-        // A former leader keeps what it has kept, because it may lead again.
-        if (isShortOfSpace || policy.isAdaptive() && Role.LEADER == raft.role())
+
+        // The helper has measured the free length just after the last look.
+        final boolean isRoomComing = wasRemoving || store.isRemoving();
+        wasRemoving = store.isRemoving();
+        isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isRoomComing);
+        isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
+        if (mayRemove)
         {
-            keptFrom = keepFrom(raft);
+            keptFrom = isShortOfSpace || isFollowingPeers(raft) ? keepFrom(raft) : keptFrom;
+            purge();
         }
-        removeNeedless(raft);
+    }
+
+    /**
+     * A former leader keeps what it has kept, because it may lead again. A set lag applies only when a snapshot is
+     * taken. Otherwise a member that has just received the previous one would lose the log after it.
+     */
+    private boolean isFollowingPeers(final Raft raft)
+    {
+        return policy.isAdaptive() && Role.LEADER == raft.role() && SnapshotPolicy.BY_BYTES == policy.lagEntries();
     }
 
     /** A snapshot of this member's state has become durable. */
     void onTaken(final Raft raft)
     {
         keptFrom = keepFrom(raft);
-        removeNeedless(raft);
+        purge();
+        removeOlder(raft);
+        wasRemoving |= store.isRemoving();
     }
 
-    private void removeNeedless(final Raft raft)
+    private void purge()
     {
         if (keptFrom > log.firstIndex())
         {
             log.purgeTo(keptFrom);
         }
-        if (!isShortOfSpace && 1 == raft.configuration().members().length)
+    }
+
+    private void removeOlder(final Raft raft)
+    {
+        if (isTight || !isAlone(raft))
         {
-            return;
+            store.removeOlder(
+                isTight && SnapshotPolicy.BY_BYTES == policy.tailEntries() ? Long.MAX_VALUE : log.firstIndex() - 1,
+                isTight ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
         }
-        store.removeOlder(
-            isShortOfSpace && SnapshotPolicy.BY_BYTES == policy.tailEntries() ? Long.MAX_VALUE : log.firstIndex() - 1,
-            isShortOfSpace ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
+    }
+
+    private static boolean isAlone(final Raft raft)
+    {
+        return 1 == raft.configuration().members().length;
     }
 
     private long keepFrom(final Raft raft)
@@ -107,13 +148,21 @@ final class Retention
         final SnapshotManifest newest = store.newest();
         final long tail = Math.max(policy.segmentLength(), newest.contentLength() / TAIL_DIVISOR);
         final long lag = Math.max(MIN_LAG_SEGMENTS * policy.segmentLength(), newest.contentLength());
-        final long tailFrom = below(policy.tailEntries(), isShortOfSpace ? 0 : tail);
+        final long tailFrom = Math.min(below(policy.tailEntries(), isShortOfSpace ? 0 : tail), fallbackFrom(raft));
         if (log.isFull() && SnapshotPolicy.BY_BYTES == policy.lagEntries())
         {
             return tailFrom;
         }
         return Math.min(tailFrom, raft.neededFrom(
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
+    }
+
+    /** The first entry that a start needs if the newest snapshot is damaged and no peer can replace it. */
+    private long fallbackFrom(final Raft raft)
+    {
+        final boolean isKept = isAlone(raft) && !isTight && SnapshotPolicy.BY_BYTES == policy.tailEntries() &&
+            store.previousIndex() >= Math.max(1, log.firstIndex() - 1);
+        return isKept ? store.previousIndex() + 1 : Long.MAX_VALUE;
     }
 
     /** The index that lies so many entries below the newest snapshot's end, or so many bytes if nobody has set them. */

@@ -19,12 +19,15 @@ final class SnapshotRates
     /** Nobody waits for an ordinary snapshot, but a cluster has no member to spare while it sends one. */
     private static final double WRITE_TOLERANCE = 1.25;
     private static final double SEND_TOLERANCE = 2;
+    /** A member that is short of space leaves a quarter of its state for the log that accrues during a snapshot. */
+    private static final int SHORT_SPACE_FACTOR = 4;
 
     private final SnapshotPolicy policy;
     private final RaftLog log;
     private final SparePace writing;
     private final SparePace sending;
     private final RateLimit limit;
+    boolean isShortOfSpace;
     /** With this many bytes for each byte of log, all members have their turn before the next snapshot is due. */
     private int logFactor;
     private long logBytes;
@@ -54,7 +57,7 @@ final class SnapshotRates
         sending.onEntries(log.lastIndex(), doneIndex, nowNs);
         if (writing.isPeriodOver(nowNs))
         {
-            logFactor = raft.configuration().voters().length + 1;
+            logFactor = Math.max(raft.configuration().voters().length + 1, isShortOfSpace ? SHORT_SPACE_FACTOR : 0);
             final long rate =
                 Math.min(policy.bytesPerSecond(), writing.nextRate(logBytes, logFactor, writtenBytes, nowNs));
             limit.change(rate, Math.max(BURST_SLICES * (long)policy.sliceLength(), rate / BURSTS_PER_SECOND));

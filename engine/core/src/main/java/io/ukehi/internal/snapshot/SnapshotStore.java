@@ -39,6 +39,8 @@ public final class SnapshotStore
     private long damagedIndex;
     private boolean wasFull;
     private SnapshotOutput output;
+    /** Removals that the helper may not have finished. */
+    private final List<Removal> removals = new ArrayList<>();
     /** The chunk ring of the last snapshot that was written; null before the first. */
     private ChunkRing ring;
 
@@ -250,6 +252,19 @@ public final class SnapshotStore
         return worker.freeLength();
     }
 
+    /** Index of the snapshot before the newest; 0 if there is none. */
+    public long previousIndex()
+    {
+        return snapshots.size() < 2 ? 0 : snapshots.get(snapshots.size() - 2).index();
+    }
+
+    /** Whether the helper is removing a snapshot, whose bytes {@link #freeLength()} does not count yet. */
+    public boolean isRemoving()
+    {
+        removals.removeIf(Removal::isDone);
+        return !removals.isEmpty();
+    }
+
     /** Whether the directory has this snapshot. */
     public boolean has(final SnapshotManifest manifest)
     {
@@ -445,7 +460,7 @@ public final class SnapshotStore
             {
                 i++;
             }
-            else if (worker.submit(new Removal(SnapshotFiles.stem(old))))
+            else if (submit(new Removal(SnapshotFiles.stem(old))))
             {
                 snapshots.remove(i);
             }
@@ -454,6 +469,12 @@ public final class SnapshotStore
                 return;
             }
         }
+    }
+
+    private boolean submit(final Removal removal)
+    {
+        removals.removeIf(Removal::isDone);
+        return worker.submit(removal) && removals.add(removal);
     }
 
     /** Reads a manifest's file; null if it is missing or damaged. */
@@ -494,7 +515,7 @@ public final class SnapshotStore
         private final String stem;
         /** The remaining files; null while the manifest still exists. */
         private ArrayDeque<String> names;
-        private boolean isDone;
+        private volatile boolean isDone;
 
         Removal(final String stem)
         {
