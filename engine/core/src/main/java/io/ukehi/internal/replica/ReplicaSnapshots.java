@@ -113,7 +113,7 @@ final class ReplicaSnapshots
         this.rates = new SnapshotRates(policy, log);
         this.retention = new Retention(policy, store, log, catchUp);
         this.catchUp = catchUp;
-        this.exchange = new SnapshotExchange(store, log, this);
+        this.exchange = new SnapshotExchange(store, log, this, retention);
     }
 
     /** Gives up the snapshot that is being taken, as for a newer one from the leader. Returns whether there was one. */
@@ -534,6 +534,10 @@ final class ReplicaSnapshots
     {
         final SnapshotOutput.Outcome outcome = output.outcome();
         taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
+        if (SnapshotOutput.Outcome.DISK_FULL == outcome)
+        {
+            schedule.onDiskFull(takenBytes());
+        }
         output = null;
         endTask();
         if (SnapshotOutput.Outcome.DURABLE == outcome)

@@ -21,16 +21,22 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
     private final SnapshotStore store;
     private final RaftLog log;
     private final ReplicaSnapshots snapshots;
+    private final Retention retention;
     private ManifestOffer current;
     private SnapshotOutput output;
     private boolean isFinishing;
     private boolean isDurable;
+    private boolean wasFull;
+    /** The end of the log when the transfer began. */
+    private long begunIndex;
 
-    SnapshotExchange(final SnapshotStore store, final RaftLog log, final ReplicaSnapshots snapshots)
+    SnapshotExchange(
+        final SnapshotStore store, final RaftLog log, final ReplicaSnapshots snapshots, final Retention retention)
     {
         this.store = store;
         this.log = log;
         this.snapshots = snapshots;
+        this.retention = retention;
     }
 
     /** A manifest as an offer. */
@@ -179,11 +185,13 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             isDurable = true;
             return true;
         }
-        if (snapshots.giveWay())
+        // Each further attempt without room would fill this disk, and slow the leader's clients.
+        if (wasFull && retention.freeLength <= wanted.manifest.contentLength() || snapshots.giveWay())
         {
             return false;
         }
         output = store.receive(wanted.manifest);
+        begunIndex = log.lastIndex();
         isFinishing = false;
         isDurable = false;
         current = null == output ? null : wanted;
@@ -245,11 +253,13 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
 
     /**
      * Gives up a transfer that the committed log has passed, as it does if the next leader still has those
-     * entries. Nobody would finish the transfer, and the store writes only one snapshot at a time.
+     * entries. Nobody would finish the transfer, and the store writes only one snapshot at a time. A tight disk
+     * would be full before that, so there the first new entry is enough.
      */
     void onCommitted(final long index)
     {
-        if (null != output && !isFinishing && output.index() <= index)
+        if (null != output && !isFinishing &&
+            (output.index() <= index || retention.isShortOfSpace() && log.lastIndex() > begunIndex))
         {
             output.discard();
         }
@@ -262,6 +272,7 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         {
             output = null;
             isDurable = SnapshotOutput.Outcome.DURABLE == ended.outcome();
+            wasFull = SnapshotOutput.Outcome.DISK_FULL == ended.outcome();
             current = isDurable ? current : null;
         }
     }

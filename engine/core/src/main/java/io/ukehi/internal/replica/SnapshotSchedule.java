@@ -55,6 +55,8 @@ final class SnapshotSchedule
     private long earlierLength = Long.MAX_VALUE;
     private boolean hasFailed;
     private long failedNs;
+    /** Room for the last snapshot, less the state's length then, if the disk was too full for it. */
+    private long failedSurplus = Long.MIN_VALUE;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -127,7 +129,8 @@ final class SnapshotSchedule
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
-        return isShortOfSpace &&
+        // An attempt that cannot fit would take the last free byte from the log, and from other programs.
+        return isShortOfSpace && freeLength - stateLength > failedSurplus &&
             appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
     }
 
@@ -270,6 +273,7 @@ final class SnapshotSchedule
     {
         isRequested = false;
         hasFailed = false;
+        failedSurplus = Long.MIN_VALUE;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
@@ -281,5 +285,11 @@ final class SnapshotSchedule
     {
         hasFailed = true;
         failedNs = nowNs;
+    }
+
+    /** The disk was full after so many bytes of the snapshot. The state's length may be far more than it needs. */
+    void onDiskFull(final long writtenLength)
+    {
+        failedSurplus = writtenLength - earlierLength;
     }
 }

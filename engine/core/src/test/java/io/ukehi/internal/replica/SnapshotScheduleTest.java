@@ -268,4 +268,21 @@ class SnapshotScheduleTest
         }
         assertEquals(count, skipped.count);
     }
+
+    @Test
+    void shouldTakeNoneForSpaceAfterAFullDiskUntilThereIsMoreRoomOrLessState()
+    {
+        final SnapshotSchedule schedule = byBytes(100_000).schedule;
+        schedule.isAtOwnTime = true;
+        schedule.isShortOfSpace = true;
+        schedule.freeLength = 50_000;
+        schedule.onBegun(0, 0);
+        schedule.onDiskFull(50_000);
+        assertFalse(schedule.isDue(700, 0, 7_000, null, 0));
+        schedule.freeLength = 60_000;
+        assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
+        schedule.freeLength = 45_000;
+        schedule.stateLength = 40_000;
+        assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
+    }
 }
