@@ -30,6 +30,7 @@ final class SnapshotRates
     boolean isShortOfSpace;
     /** With this many bytes for each byte of log, all members have their turn before the next snapshot is due. */
     private int logFactor;
+    private boolean hasFlusher;
     private long logBytes;
     private long logBytesOfCycle;
     private long writtenBytes;
@@ -52,7 +53,10 @@ final class SnapshotRates
         }
         logBytesOfCycle = appliedBytes - logBytes;
         logBytes = appliedBytes;
-        final long doneIndex = Role.LEADER == raft.role() ? raft.commitIndex() : log.durableIndex();
+        // Without a flusher, entries are durable in their own cycle. Then only the commit shows a delay.
+        final boolean isLeader = Role.LEADER == raft.role();
+        hasFlusher |= !isLeader && log.durableIndex() < log.lastIndex();
+        final long doneIndex = isLeader || !hasFlusher ? raft.commitIndex() : log.durableIndex();
         writing.onEntries(log.lastIndex(), doneIndex, nowNs);
         sending.onEntries(log.lastIndex(), doneIndex, nowNs);
         if (writing.isPeriodOver(nowNs))
