@@ -64,7 +64,8 @@ public final class CatchUp
         isOfSnapshot = snapshotPercent >= 0;
         left = isOfSnapshot ? PERCENT - snapshotPercent : entries;
         final boolean isCloser = isBehind && isOfSnapshot == wasOfSnapshot && left <= leftBefore;
-        paceCount = isCloser ? Math.min(PACE_PERIODS, paceCount + 1) : 0;
+        // A percent of a long snapshot takes many periods, so its pace is the mean since it began.
+        paceCount = isCloser ? Math.min(isOfSnapshot ? Integer.MAX_VALUE - 1 : PACE_PERIODS, paceCount + 1) : 0;
         pace = isCloser ? pace + ((leftBefore - left) * (double)PERIOD_NS / (nowNs - periodNs) - pace) / paceCount : 0;
         // The pace of a member that stands still falls towards 0, and never reaches it.
         seconds = pace * PERCENT < 1 ? UNKNOWN : Math.max(1, Math.round(left / pace));

@@ -54,4 +54,14 @@ class CatchUpTest
         afterSecond(0, 1200, 20);
         assertEquals(8, catchUp.seconds());
     }
+
+    @Test
+    void shouldEstimateSteadilyWhenAPercentOfTheSnapshotTakesManySeconds()
+    {
+        for (int second = 0; second < 500; second++)
+        {
+            afterSecond(0, 1000, second / 10);
+            assertTrue(second < 100 || Math.abs(catchUp.seconds() - (1000 - second)) < 100, "at " + second);
+        }
+    }
 }
