@@ -72,6 +72,14 @@ class NodeContextTest
     }
 
     @Test
+    void shouldCompareTailAndLagOnlyWhenBothAreSet()
+    {
+        good().snapshotTailEntries(200_000).conclude();
+        good().snapshotLagEntries(5_000).conclude();
+        assertEquals(1, problems(good().snapshotTailEntries(2).snapshotLagEntries(1)).size());
+    }
+
+    @Test
     void shouldConcludeWithDefaultsWhenOnlyWhatIsRequiredIsSet()
     {
         final NodeContext context = good().conclude();

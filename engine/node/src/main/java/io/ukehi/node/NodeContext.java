@@ -1022,7 +1022,7 @@ public final class NodeContext
 
     /**
      * The most entries that a leader keeps below its newest snapshot for a follower that lags further. It must be at
-     * least {@code ukehi.snapshot.tail.entries}. If unset, the snapshot's length decides.
+     * least a set {@code ukehi.snapshot.tail.entries}. If unset, the snapshot's length decides.
      */
     public NodeContext snapshotLagEntries(final long value)
     {

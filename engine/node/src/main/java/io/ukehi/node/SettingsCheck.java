@@ -119,7 +119,8 @@ final class SettingsCheck
         }
         check(context.segmentLength() >= least && 0 == (context.segmentLength() & 4095), SEGMENT_LENGTH,
             "a multiple of 4096, " + least + " or more, to hold the longest command");
-        check(context.snapshotLagEntries() >= context.snapshotTailEntries(), SNAPSHOT_LAG_ENTRIES,
+        check(!settings.isSet(SNAPSHOT_LAG_ENTRIES) || !settings.isSet(SNAPSHOT_TAIL_ENTRIES) ||
+            context.snapshotLagEntries() >= context.snapshotTailEntries(), SNAPSHOT_LAG_ENTRIES,
             SNAPSHOT_TAIL_ENTRIES.property() + " (" + context.snapshotTailEntries() + ") or more");
     }
 
