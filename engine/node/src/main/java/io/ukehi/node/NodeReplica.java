@@ -2,6 +2,7 @@ package io.ukehi.node;
 
 import io.aeron.logbuffer.Header;
 import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.os.MachineLimits;
 import io.ukehi.internal.raft.Configuration;
 import io.ukehi.internal.replica.Replica;
 import io.ukehi.internal.replica.StageProbe;
@@ -33,6 +34,8 @@ final class NodeReplica
         final NodeStorage storage = parts.storage;
         final NodeAeron aeron = parts.aeron;
         final int memberId = context.memberId();
+        // The logs have a quarter of the descriptors. Clients and TCP ports may need the rest.
+        storage.log.warnBeyond(MachineLimits.descriptors() / 4 / context.groups());
         events = new ReplicaEvents(parts, memberId, this);
         replica = new Replica(
             storage.raftConfig(), storage.log, storage.directory.hardState(), storage.directory.doubt(),

@@ -44,6 +44,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
     private final LogTail tail;
     private final LogTail link = new LogTail();
     private final RecoveryReport recovery;
+    private long warnedCount = Long.MAX_VALUE;
     private boolean isClosed;
 
     private SegmentedLog(
@@ -95,6 +96,27 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
             {
                 aside.rename(name);
             }
+        }
+    }
+
+    /**
+     * Each segment holds a file descriptor, and a log that cannot open its next file stops the node. So this reports
+     * an error once, now or later, when the log has more than so many segments.
+     */
+    public void warnBeyond(final long segmentCount)
+    {
+        warnedCount = segmentCount;
+        checkCount();
+    }
+
+    private void checkCount()
+    {
+        if (chain.count() > warnedCount)
+        {
+            warnedCount = Long.MAX_VALUE;
+            config.errorHandler.onError(new IllegalStateException("the log has " + chain.count() + " files open, " +
+                "and the member stops if it cannot open another. Raise the limit (ulimit -n, or LimitNOFILE of " +
+                "systemd), or ukehi.segment.length"));
         }
     }
 
@@ -311,6 +333,7 @@ public final class SegmentedLog implements RaftLog, AutoCloseable
         // The flusher has to prepare another segment.
         sync.flusher.wake();
         chain.add(next);
+        checkCount();
         return true;
     }
 

@@ -75,6 +75,20 @@ class LogPurgeTest
     }
 
     @Test
+    void shouldWarnOnceWhenItHasOrGetsTooManyFilesOpen()
+    {
+        final LogHarness harness = log(new SimDisk(), Durability.BATCH);
+        harness.log.warnBeyond(2);
+        harness.append(5);
+        assertEquals(0, harness.errors.size());
+        harness.append(200);
+        assertEquals(1, harness.errors.size());
+        assertTrue(harness.errors.getFirst().getMessage().startsWith("the log has 3 files open"));
+        harness.log.warnBeyond(2);
+        assertEquals(2, harness.errors.size());
+    }
+
+    @Test
     void shouldKeepTheSegmentInUseWhateverIsPurged()
     {
         final LogHarness harness = log(new SimDisk(), Durability.BATCH);

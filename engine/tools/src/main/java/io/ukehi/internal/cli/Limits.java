@@ -43,10 +43,13 @@ final class Limits
         final long limit = system.getMaxFileDescriptorCount();
         final long needed = FILES + (long)FILES_PER_PEER * (context.memberAddresses().size() - 1) +
             (long)FILES_PER_CLIENT * context.sessionLimit();
+        // The node warns when its logs have a quarter of the descriptors.
+        final long logMebibytes = (long)((double)limit / 4 / context.groups() * context.segmentLength() / MEBIBYTE);
         return limit < needed ?
             Finding.warning(what, "a process may have " + limit + " of them: " + context.sessionLimit() +
                 " clients need " + needed + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)") :
-            Finding.ok(what, "a process may have " + limit + " of them");
+            Finding.ok(what, "a process may have " + limit + " of them, which is enough for " + logMebibytes +
+                " MiB of log");
     }
 
     /** Ukehi itself needs no exact clock, but those who read its log output do. */
