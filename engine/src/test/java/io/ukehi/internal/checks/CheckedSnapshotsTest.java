@@ -134,7 +134,7 @@ class CheckedSnapshotsTest extends ThreeMembers
     {
         begin(SET_LENGTH, 0, Long.MAX_VALUE);
         three.stop();
-        offerEachMs(500);
+        offerEachMs(180);
         final Large again = new Large();
         three.start(again);
         run(3000);
