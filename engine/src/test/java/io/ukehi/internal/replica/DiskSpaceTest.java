@@ -297,4 +297,14 @@ class DiskSpaceTest
         }
         assertEquals(leader.replica.snapshotIndex() + 1, member.log.firstIndex());
     }
+
+    @Test
+    void shouldInstallAReceivedSnapshotWhenTheNextLeaderOffersAnOlderOneMeanwhile()
+    {
+        final Member member = new Member(SnapshotPolicy.BY_BYTES).put(100);
+        member.receive(withSnapshot(300));
+        assertFalse(member.exchange.install(), "the flusher has segments to delete");
+        assertFalse(member.beginToReceive(withSnapshot(200)));
+        assertEquals(SnapshotSink.State.DURABLE, member.exchange.state());
+    }
 }

@@ -177,6 +177,11 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
             output.abandon();
             return false;
         }
+        if (isDurable)
+        {
+            // The store would refuse an older snapshot, and nobody would offer the received one again.
+            return false;
+        }
         final ManifestOffer wanted = (ManifestOffer)offer;
         if (store.has(wanted.manifest))
         {
@@ -193,7 +198,6 @@ final class SnapshotExchange implements SnapshotSource, SnapshotSink
         output = store.receive(wanted.manifest);
         begunIndex = log.lastIndex();
         isFinishing = false;
-        isDurable = false;
         current = null == output ? null : wanted;
         return null != output;
     }
