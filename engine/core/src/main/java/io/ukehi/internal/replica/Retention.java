@@ -80,7 +80,10 @@ final class Retention
         hasLooked = true;
         lookedNs = nowNs;
         freeLength = store.freeLength();
-        final double room = (double)freeLength + writtenLength - RESERVE_SEGMENTS * policy.segmentLength();
+        // A member that catches up fills its disk too fast to count on more than is free.
+        final boolean isCalm = catchUp.isUpToDate();
+        final double room =
+            (double)freeLength + (isCalm ? writtenLength : 0) - RESERVE_SEGMENTS * policy.segmentLength();
         isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength);
         // A received snapshot is in the store before it has replaced the state.
         final boolean mayRemove =
@@ -91,7 +94,7 @@ final class Retention
         }
 
         // The helper has measured the free length just after the last look.
-        final boolean isRoomComing = wasRemoving || store.isRemoving();
+        final boolean isRoomComing = isCalm && (wasRemoving || store.isRemoving());
         wasRemoving = store.isRemoving();
         isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isRoomComing);
         isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
