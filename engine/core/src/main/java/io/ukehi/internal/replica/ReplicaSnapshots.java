@@ -249,11 +249,11 @@ final class ReplicaSnapshots
         hasPeers = raft.configuration().members().length > 1;
         schedule.stateLength = stateLength();
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
-        schedule.isShortOfSpace = retention.isShortOfSpace();
+        schedule.isShortOfSpace = retention.isShortOfSpace() && !retention.isApplyingFirst();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
-        rates.isShortOfSpace = schedule.isShortOfSpace;
+        rates.isShortOfSpace = retention.isShortOfSpace();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
     }
 
@@ -276,7 +276,7 @@ final class ReplicaSnapshots
     {
         final boolean isAwaitingCheck = null == frozen && null != manifest;
         return retention.isShortOfSpace() && !catchUp.isUpToDate() &&
-            (isLoading() || null != output && !isAwaitingCheck);
+            (isLoading() || retention.isApplyingFirst() || null != output && !isAwaitingCheck);
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
@@ -325,7 +325,7 @@ final class ReplicaSnapshots
     /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
     private boolean isPressing()
     {
-        return schedule.isRequested || retention.isRunningOut() || schedule.isShortOfSpace && !catchUp.isUpToDate();
+        return schedule.isRequested || schedule.isShortOfSpace && (retention.isRunningOut() || !catchUp.isUpToDate());
     }
 
     /**

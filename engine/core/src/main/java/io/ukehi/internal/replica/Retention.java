@@ -30,6 +30,7 @@ final class Retention
     /** The log needs this much room while a short snapshot is written and checked. */
     private static final int RESERVE_SEGMENTS = 8;
     private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
+    private static final int BACKLOG_SEGMENTS = 2;
 
     private final SnapshotPolicy policy;
     private final SnapshotStore store;
@@ -43,6 +44,8 @@ final class Retention
     private boolean wasRemoving;
     private boolean isShortOfSpace;
     private boolean isRunningOut;
+    private boolean isApplyingFirst;
+    private long lastAppliedIndex;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
 
@@ -67,16 +70,35 @@ final class Retention
     }
 
     /**
+     * Whether a member that is short of space applies its log before it takes more entries, or a snapshot. One of an
+     * early state would free little log, and might leave no room for the next one.
+     */
+    boolean isApplyingFirst()
+    {
+        return isApplyingFirst;
+    }
+
+    /**
      * @param stateLength   expected length of the next snapshot.
      * @param writtenLength bytes of it that have their room already.
      */
     void onCycle(
         final Raft raft, final long appliedIndex, final long stateLength, final long writtenLength, final long nowNs)
     {
-        if (hasLooked && nowNs - lookedNs < (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
+        if (!hasLooked || nowNs - lookedNs >= (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
         {
-            return;
+            look(raft, appliedIndex, stateLength, writtenLength, nowNs);
         }
+        // A member that applies nothing may be waiting for a later entry. One with the whole log cannot decline any.
+        isApplyingFirst = isShortOfSpace && !catchUp.isUpToDate() && appliedIndex > lastAppliedIndex &&
+            log.lastIndex() < raft.leaderCommitIndex() &&
+            log.indexBefore(raft.commitIndex() + 1, BACKLOG_SEGMENTS * policy.segmentLength()) > appliedIndex + 1;
+        lastAppliedIndex = appliedIndex;
+    }
+
+    private void look(
+        final Raft raft, final long appliedIndex, final long stateLength, final long writtenLength, final long nowNs)
+    {
         hasLooked = true;
         lookedNs = nowNs;
         freeLength = store.freeLength();
