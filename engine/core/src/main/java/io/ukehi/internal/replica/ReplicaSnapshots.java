@@ -249,7 +249,7 @@ final class ReplicaSnapshots
         hasPeers = raft.configuration().members().length > 1;
         schedule.stateLength = stateLength();
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
-        schedule.isShortOfSpace = retention.isShortOfSpace() && !retention.isApplyingFirst();
+        schedule.isShortOfSpace = retention.needsSnapshot();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();

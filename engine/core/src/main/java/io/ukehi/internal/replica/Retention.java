@@ -31,6 +31,8 @@ final class Retention
     private static final int RESERVE_SEGMENTS = 8;
     private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
     private static final int BACKLOG_SEGMENTS = 2;
+    /** A look gets what the helper has measured after the one before, or a little later. */
+    private static final int STALE_LOOKS = 3;
 
     private final SnapshotPolicy policy;
     private final SnapshotStore store;
@@ -41,7 +43,8 @@ final class Retention
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
     private boolean isTight;
-    private boolean wasRemoving;
+    /** Looks until the free length includes what was last given up. */
+    private int staleLooks;
     private boolean isShortOfSpace;
     private boolean isRunningOut;
     private boolean isApplyingFirst;
@@ -61,6 +64,12 @@ final class Retention
     boolean isShortOfSpace()
     {
         return isShortOfSpace;
+    }
+
+    /** Whether space is short, and nothing but a new snapshot will change that. */
+    boolean needsSnapshot()
+    {
+        return isShortOfSpace && !isApplyingFirst && 0 == staleLooks;
     }
 
     /** Whether so little is free that the next snapshot cannot wait for those of other members. */
@@ -115,10 +124,9 @@ final class Retention
             removeOlder(raft);
         }
 
-        // The helper has measured the free length just after the last look.
-        final boolean isRoomComing = isCalm && (wasRemoving || store.isRemoving());
-        wasRemoving = store.isRemoving();
-        isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isRoomComing);
+        final boolean isFreeing = store.isRemoving() || STALE_LOOKS == staleLooks && log.isPurging();
+        staleLooks = isFreeing ? STALE_LOOKS : Math.max(0, staleLooks - 1);
+        isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isCalm || 0 == staleLooks);
         isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
         if (mayRemove)
         {
@@ -142,7 +150,7 @@ final class Retention
         keptFrom = keepFrom(raft);
         purge();
         removeOlder(raft);
-        wasRemoving |= store.isRemoving();
+        staleLooks = STALE_LOOKS;
     }
 
     private void purge()
