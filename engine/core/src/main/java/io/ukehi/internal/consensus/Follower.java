@@ -45,6 +45,7 @@ final class Follower
     long leaderCommitIndex;
     /** As {@link Raft#deferCommitted}. */
     boolean isDeferring;
+    private boolean hasDeferred;
     private long ackedIndex;
     private boolean isAckDue;
     /**
@@ -81,6 +82,7 @@ final class Follower
             ackedIndex = 0;
             isAckDue = false;
             unackedBytes = 0;
+            hasDeferred = false;
         }
     }
 
@@ -117,6 +119,12 @@ final class Follower
         heartbeatSequence = Math.max(heartbeatSequence, message.sequence);
         isAckDue = true;
         commitTo(message.commitIndex);
+        if (hasDeferred && !isDeferring)
+        {
+            // The leader has taken the declined entries for lost, and would repeat them only after a long wait.
+            hasDeferred = false;
+            refuse(message.peerId, appendSequence, verifiedIndex + 1, RaftLog.UNKNOWN_TERM);
+        }
     }
 
     /** A commit index may arrive before its entries, which use another stream. It counts when they have arrived. */
@@ -165,10 +173,12 @@ final class Follower
         if (verified == prevIndex + count)
         {
             acceptedSequence = Math.max(acceptedSequence, message.sequence);
+            hasDeferred &= acceptedSequence < appendSequence;
         }
         else
         {
             CoverageMark.APPEND_TAKEN_IN_PART.hit();
+            hasDeferred |= isDeferring;
         }
         isAckDue |= 0 == message.length;
         unackedBytes += Math.max(message.length, state.config.maxInflightBytes / state.config.maxInflightMessages);
@@ -306,8 +316,13 @@ final class Follower
                 index--;
             }
         }
-        final Message refusal = state.ack(AckKind.REJECTED, append.peerId);
-        refusal.sequence = append.sequence;
+        refuse(append.peerId, append.sequence, index, termHere);
+    }
+
+    private void refuse(final int leaderId, final long sequence, final long index, final long termHere)
+    {
+        final Message refusal = state.ack(AckKind.REJECTED, leaderId);
+        refusal.sequence = sequence;
         refusal.heartbeatSequence = heartbeatSequence;
         refusal.conflictIndex = index;
         refusal.conflictTerm = termHere;
