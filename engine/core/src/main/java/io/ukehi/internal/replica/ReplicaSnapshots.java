@@ -113,7 +113,7 @@ final class ReplicaSnapshots
         this.rates = new SnapshotRates(policy, log);
         this.retention = new Retention(policy, store, log, catchUp);
         this.catchUp = catchUp;
-        this.exchange = new SnapshotExchange(store, log, this);
+        this.exchange = new SnapshotExchange(store, log, this, retention);
     }
 
     /** Gives up the snapshot that is being taken, as for a newer one from the leader. Returns whether there was one. */
@@ -153,6 +153,11 @@ final class ReplicaSnapshots
         return null != load;
     }
 
+    long appliedIndex()
+    {
+        return applier.appliedIndex();
+    }
+
     /** Index of the snapshot that is being loaded. */
     long loadingIndex()
     {
@@ -163,13 +168,14 @@ final class ReplicaSnapshots
     int doLoad(final Raft raft, final long nowNs)
     {
         collect(raft, nowNs);
-        retention.onCycle(raft, 0, load.manifest().contentLength(), nowNs);
+        retention.onCycle(raft, 0, load.manifest().contentLength(), 0, nowNs);
         final int chunks = load.doWork(nowNs);
         if (!load.isEnded())
         {
             return chunks;
         }
         final SnapshotManifest loaded = load.complete();
+        schedule.stateLength = stateLength();
         schedule.onBegun(applier.appliedBytes(), nowNs);
         checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
         raft.digests().onLoaded();
@@ -241,13 +247,19 @@ final class ReplicaSnapshots
     private void observe(final Raft raft, final long nowNs)
     {
         hasPeers = raft.configuration().members().length > 1;
-        schedule.stateLength = Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
-        retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, nowNs);
-        schedule.isShortOfSpace = retention.isShortOfSpace();
+        schedule.stateLength = stateLength();
+        retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
+        schedule.isShortOfSpace = retention.needsSnapshot();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();
+        rates.isShortOfSpace = retention.isShortOfSpace();
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
+    }
+
+    private long stateLength()
+    {
+        return Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
     }
 
     /** Whether this member writes a snapshot that is worth a turn. */
@@ -264,7 +276,7 @@ final class ReplicaSnapshots
     {
         final boolean isAwaitingCheck = null == frozen && null != manifest;
         return retention.isShortOfSpace() && !catchUp.isUpToDate() &&
-            (isLoading() || null != output && !isAwaitingCheck);
+            (isLoading() || retention.isApplyingFirst() || null != output && !isAwaitingCheck);
     }
 
     /** Handles a snapshot whose writing has ended. Returns whether there was one. */
@@ -298,7 +310,7 @@ final class ReplicaSnapshots
     /** A member catches up first. If it needs no common index, it also waits for its turn before it freezes. */
     private boolean isPostponed(final Raft raft, final long nowNs)
     {
-        if (!policy.isByBytes() || isPressing())
+        if (!policy.isByBytes() || isPressing() || schedule.isAtSetLimit(applier.appliedBytes(), nowNs))
         {
             return false;
         }
@@ -310,10 +322,10 @@ final class ReplicaSnapshots
             !turns.isOwn(raft, schedule.stateLength, nowNs);
     }
 
-    /** Whether somebody waits for a snapshot, or the disk needs one. */
+    /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
     private boolean isPressing()
     {
-        return schedule.isRequested || schedule.isShortOfSpace;
+        return schedule.isRequested || schedule.isShortOfSpace && (retention.isRunningOut() || !catchUp.isUpToDate());
     }
 
     /**
@@ -330,11 +342,12 @@ final class ReplicaSnapshots
         }
         ask();
         skipped.add(schedule, applier.appliedIndex(), applier.appliedBytes(), nowNs);
-        if (isOffered && !hasHandedOver && (isPressing() || skipped.count >= SPARED))
+        final boolean isWanted = schedule.isRequested || schedule.isShortOfSpace;
+        if (isOffered && !hasHandedOver && (isWanted || skipped.count >= SPARED))
         {
             hasHandedOver = raft.transferLeadership();
         }
-        return !isOffered || raft.isTransferring() || !isPressing() && skipped.count < 2 * SPARED;
+        return !isOffered || raft.isTransferring() || !isWanted && skipped.count < 2 * SPARED;
     }
 
     /** Commands do not wait for the messages to clients and the request keys, which are written last. */
@@ -381,7 +394,9 @@ final class ReplicaSnapshots
             output.abandon();
             return 1;
         }
-        hasTurn = schedule.isAtOwnTime || isPressing() || !applier.isAppliedDuringSnapshot();
+        // All members reach a set limit together, and freeze without a turn.
+        hasTurn = schedule.isAtOwnTime && !schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
+            isPressing() || !applier.isAppliedDuringSnapshot();
         frozenLength = expectedLength(task);
         turns.end();
         isUrgent = false;
@@ -485,6 +500,7 @@ final class ReplicaSnapshots
             return policy.sliceLength();
         }
         if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, nowNs) ||
+            schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {
             hasTurn = true;
@@ -518,6 +534,10 @@ final class ReplicaSnapshots
     {
         final SnapshotOutput.Outcome outcome = output.outcome();
         taskLength = SnapshotOutput.Outcome.DURABLE == outcome ? taskLength : 0;
+        if (SnapshotOutput.Outcome.DISK_FULL == outcome)
+        {
+            schedule.onDiskFull(takenBytes());
+        }
         output = null;
         endTask();
         if (SnapshotOutput.Outcome.DURABLE == outcome)

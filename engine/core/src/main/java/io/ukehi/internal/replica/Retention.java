@@ -13,10 +13,12 @@ import io.ukehi.raft.Role;
  *   <li>Every member keeps a short tail of log, for subscribers, and for followers in case it becomes the leader.</li>
  *   <li>A leader keeps log for an absent member up to the length of the snapshot, which it would send otherwise. For
  *   one that answers it keeps twice as much, so that a member which has just got a snapshot needs no second one.</li>
- *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state.</li>
+ *   <li>An older snapshot stays while it is short, the log continues it, or no other member has the state. In the last
+ *   case the log after the previous one stays too, so that a start can do without a damaged newest one.</li>
  * </ul>
- * A member that is short of space keeps only what answering members need, and on a full disk not even that. What a
- * user has set stays in any case. Duty-cycle thread.
+ * On a tight disk the older snapshots go first. If that is not enough, the member is <b>short of space</b>. It then
+ * keeps only what answering members need, and on a full disk not even that. What a user has set stays in any case.
+ * Duty-cycle thread.
  */
 final class Retention
 {
@@ -28,6 +30,9 @@ final class Retention
     /** The log needs this much room while a short snapshot is written and checked. */
     private static final int RESERVE_SEGMENTS = 8;
     private static final int SHORT_SNAPSHOT_SEGMENTS = 4;
+    private static final int BACKLOG_SEGMENTS = 2;
+    /** A look gets what the helper has measured after the one before, or a little later. */
+    private static final int STALE_LOOKS = 3;
 
     private final SnapshotPolicy policy;
     private final SnapshotStore store;
@@ -37,7 +42,13 @@ final class Retention
     private long lookedNs;
     /** The log gives up a limited number of segments at a time, so it may not have reached this index yet. */
     private long keptFrom;
+    private boolean isTight;
+    /** Looks until the free length includes what was last given up. */
+    private int staleLooks;
     private boolean isShortOfSpace;
+    private boolean isRunningOut;
+    private boolean isApplyingFirst;
+    private long lastAppliedIndex;
     /** Free bytes of the disk at the last look. */
     long freeLength = Long.MAX_VALUE;
 
@@ -55,51 +66,114 @@ final class Retention
         return isShortOfSpace;
     }
 
-    /** @param stateLength expected length of the next snapshot. */
-    void onCycle(final Raft raft, final long appliedIndex, final long stateLength, final long nowNs)
+    /** Whether space is short, and nothing but a new snapshot will change that. */
+    boolean needsSnapshot()
     {
-        if (hasLooked && nowNs - lookedNs < (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
+        return isShortOfSpace && !isApplyingFirst && 0 == staleLooks;
+    }
+
+    /** Whether so little is free that the next snapshot cannot wait for those of other members. */
+    boolean isRunningOut()
+    {
+        return isRunningOut;
+    }
+
+    /**
+     * Whether a member that is short of space applies its log before it takes more entries, or a snapshot. One of an
+     * early state would free little log, and might leave no room for the next one.
+     */
+    boolean isApplyingFirst()
+    {
+        return isApplyingFirst;
+    }
+
+    /**
+     * @param stateLength   expected length of the next snapshot.
+     * @param writtenLength bytes of it that have their room already.
+     */
+    void onCycle(
+        final Raft raft, final long appliedIndex, final long stateLength, final long writtenLength, final long nowNs)
+    {
+        if (!hasLooked || nowNs - lookedNs >= (catchUp.isUpToDate() ? INTERVAL_NS : BEHIND_INTERVAL_NS))
         {
-            return;
+            look(raft, appliedIndex, stateLength, writtenLength, nowNs);
         }
+        // A member that applies nothing may be waiting for a later entry. One with the whole log cannot decline any.
+        isApplyingFirst = isShortOfSpace && !catchUp.isUpToDate() && appliedIndex > lastAppliedIndex &&
+            log.lastIndex() < raft.leaderCommitIndex() &&
+            log.indexBefore(raft.commitIndex() + 1, BACKLOG_SEGMENTS * policy.segmentLength()) > appliedIndex + 1;
+        lastAppliedIndex = appliedIndex;
+    }
+
+    private void look(
+        final Raft raft, final long appliedIndex, final long stateLength, final long writtenLength, final long nowNs)
+    {
         hasLooked = true;
         lookedNs = nowNs;
         freeLength = store.freeLength();
-        isShortOfSpace = policy.isAdaptive() &&
-            (log.isFull() || freeLength < 1.5 * stateLength + RESERVE_SEGMENTS * policy.segmentLength());
+        // A member that catches up fills its disk too fast to count on more than is free.
+        final boolean isCalm = catchUp.isUpToDate();
+        final double room =
+            (double)freeLength + (isCalm ? writtenLength : 0) - RESERVE_SEGMENTS * policy.segmentLength();
+        isTight = policy.isAdaptive() && (log.isFull() || room < 1.5 * stateLength);
         // A received snapshot is in the store before it has replaced the state.
-        if (null == store.newest() || store.newest().index() > appliedIndex || store.isNewestDamaged())
+        final boolean mayRemove =
+            null != store.newest() && store.newest().index() <= appliedIndex && !store.isNewestDamaged();
+        if (mayRemove)
         {
-            return;
+            removeOlder(raft);
         }
-        // A former leader keeps what it has kept, because it may lead again.
-        if (isShortOfSpace || policy.isAdaptive() && Role.LEADER == raft.role())
+
+        final boolean isFreeing = store.isRemoving() || STALE_LOOKS == staleLooks && log.isPurging();
+        staleLooks = isFreeing ? STALE_LOOKS : Math.max(0, staleLooks - 1);
+        isShortOfSpace = isTight && (isShortOfSpace || log.isFull() || !isCalm || 0 == staleLooks);
+        isRunningOut = isShortOfSpace && (log.isFull() || room < 1.25 * stateLength);
+        if (mayRemove)
         {
-            keptFrom = keepFrom(raft);
+            keptFrom = isShortOfSpace || isFollowingPeers(raft) ? keepFrom(raft) : keptFrom;
+            purge();
         }
-        removeNeedless(raft);
+    }
+
+    /**
+     * A former leader keeps what it has kept, because it may lead again. A set lag applies only when a snapshot is
+     * taken. Otherwise a member that has just received the previous one would lose the log after it.
+     */
+    private boolean isFollowingPeers(final Raft raft)
+    {
+        return policy.isAdaptive() && Role.LEADER == raft.role() && SnapshotPolicy.BY_BYTES == policy.lagEntries();
     }
 
     /** A snapshot of this member's state has become durable. */
     void onTaken(final Raft raft)
     {
         keptFrom = keepFrom(raft);
-        removeNeedless(raft);
+        purge();
+        removeOlder(raft);
+        staleLooks = STALE_LOOKS;
     }
 
-    private void removeNeedless(final Raft raft)
+    private void purge()
     {
         if (keptFrom > log.firstIndex())
         {
             log.purgeTo(keptFrom);
         }
-        if (!isShortOfSpace && 1 == raft.configuration().members().length)
+    }
+
+    private void removeOlder(final Raft raft)
+    {
+        if (isTight || !isAlone(raft))
         {
-            return;
+            store.removeOlder(
+                isTight && SnapshotPolicy.BY_BYTES == policy.tailEntries() ? Long.MAX_VALUE : log.firstIndex() - 1,
+                isTight ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
         }
-        store.removeOlder(
-            isShortOfSpace && SnapshotPolicy.BY_BYTES == policy.tailEntries() ? Long.MAX_VALUE : log.firstIndex() - 1,
-            isShortOfSpace ? 0 : SHORT_SNAPSHOT_SEGMENTS * policy.segmentLength());
+    }
+
+    private static boolean isAlone(final Raft raft)
+    {
+        return 1 == raft.configuration().members().length;
     }
 
     private long keepFrom(final Raft raft)
@@ -107,13 +181,21 @@ final class Retention
         final SnapshotManifest newest = store.newest();
         final long tail = Math.max(policy.segmentLength(), newest.contentLength() / TAIL_DIVISOR);
         final long lag = Math.max(MIN_LAG_SEGMENTS * policy.segmentLength(), newest.contentLength());
-        final long tailFrom = below(policy.tailEntries(), isShortOfSpace ? 0 : tail);
+        final long tailFrom = Math.min(below(policy.tailEntries(), isShortOfSpace ? 0 : tail), fallbackFrom(raft));
         if (log.isFull() && SnapshotPolicy.BY_BYTES == policy.lagEntries())
         {
             return tailFrom;
         }
         return Math.min(tailFrom, raft.neededFrom(
             below(policy.lagEntries(), isShortOfSpace ? 0 : lag), below(policy.lagEntries(), 2 * lag)));
+    }
+
+    /** The first entry that a start needs if the newest snapshot is damaged and no peer can replace it. */
+    private long fallbackFrom(final Raft raft)
+    {
+        final boolean isKept = isAlone(raft) && !isTight && SnapshotPolicy.BY_BYTES == policy.tailEntries() &&
+            store.previousIndex() >= Math.max(1, log.firstIndex() - 1);
+        return isKept ? store.previousIndex() + 1 : Long.MAX_VALUE;
     }
 
     /** The index that lies so many entries below the newest snapshot's end, or so many bytes if nobody has set them. */

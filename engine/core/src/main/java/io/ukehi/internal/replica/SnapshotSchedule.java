@@ -15,9 +15,9 @@ import java.util.function.LongPredicate;
 /**
  * Decides when a replica's next snapshot is due. Duty-cycle thread.
  * <p>
- * By default that is when the log since the last snapshot is as long as the state. So snapshots write no more than the
- * log does, and a start replays about as much as it loads, at any size. A member with checks takes it at its <b>own
- * time</b>.
+ * By default that is when the log since the last snapshot is as long as the state was then. So a snapshot writes no
+ * more than the log that follows it, and a start replays about as much as it loads, at any size. A member with checks
+ * takes it at its <b>own time</b>.
  * <p>
  * Members without checks compare their snapshots, and need <b>common indexes</b>. These depend on the index, the length
  * and the cluster time of the log's entries, and the length of the last snapshot, which are the same on all members.
@@ -51,8 +51,12 @@ final class SnapshotSchedule
     /** Expected length of the next snapshot. */
     long stateLength;
     long freeLength = Long.MAX_VALUE;
+    /** The state's length at the last snapshot, or at the start. */
+    private long earlierLength = Long.MAX_VALUE;
     private boolean hasFailed;
     private long failedNs;
+    /** Room for the last snapshot, less the state's length then, if the disk was too full for it. */
+    private long failedSurplus = Long.MIN_VALUE;
     private boolean isTimed;
     private long lastNs;
     private long lastBytes;
@@ -87,7 +91,9 @@ final class SnapshotSchedule
         {
             isTimed = true;
             lastNs = nowNs;
+            earlierLength = Math.min(earlierLength, stateLength);
         }
+        earlierLength = Math.max(earlierLength, null == newest ? 0 : newest.contentLength());
         final long entries = index - (null == newest ? 0 : newest.index());
         if (entries <= 0)
         {
@@ -102,9 +108,20 @@ final class SnapshotSchedule
         final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
-        final boolean isByBytes = policy.bytes() > 0 && bytes >= policy.bytes();
-        final boolean isByTime = policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
-        return (isByLog || isByBytes || isByTime) && entries >= policy.minEntries();
+        return (isByLog || isByLengthOrTime(bytes, nowNs)) && entries >= policy.minEntries();
+    }
+
+    private boolean isByLengthOrTime(final long bytes, final long nowNs)
+    {
+        return policy.bytes() > 0 && bytes >= policy.bytes() ||
+            policy.intervalNs() > 0 && nowNs - lastNs >= policy.intervalNs();
+    }
+
+    /** Whether the log or the time since the last snapshot began has reached a limit that a user has set. */
+    boolean isAtSetLimit(final long appliedBytes, final long nowNs)
+    {
+        final long bytes = appliedBytes - lastBytes;
+        return isByLengthOrTime(bytes, nowNs) || bytes >= policy.maxLogBytes();
     }
 
     /** Whether a snapshot is due early, while the disk still has room for it. */
@@ -112,15 +129,28 @@ final class SnapshotSchedule
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
-        return isShortOfSpace &&
+        // An attempt that cannot fit would take the last free byte from the log, and from other programs.
+        return isShortOfSpace && freeLength - stateLength > failedSurplus &&
             appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
     }
 
     private boolean isLongEnough(
         final long entries, final long bytes, final SnapshotManifest newest, final long clusterTimeNs)
     {
-        return bytes >= intervalBytes() || !hasFailed && entries >= policy.entries() && bytes >= amortizingBytes() &&
-            (null == newest || clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS);
+        final boolean hasWaited = null == newest || bytes >= policy.maxLogBytes() ||
+            clusterTimeNs - newest.clusterTimeNs() >= SnapshotPolicy.MIN_LOG_WAIT_NS;
+        return bytes >= intervalBytes() || !hasFailed && hasWaited && hasEntries(entries, bytes);
+    }
+
+    private boolean hasEntries(final long entries, final long bytes)
+    {
+        return entries >= policy.entries() && bytes >= amortizingBytes();
+    }
+
+    /** Whether so much log counts as a skipped snapshot. A few long commands are not worth an election. */
+    boolean isWorthSkipping(final long entries, final long bytes)
+    {
+        return bytes >= Math.max(policy.minLogBytes(), amortizingBytes()) || hasEntries(entries, bytes);
     }
 
     private boolean isCommon(
@@ -159,12 +189,14 @@ final class SnapshotSchedule
     {
         // A leader that skips several snapshots would keep as many times the least log.
         final long least = isSkippedByLeader.test(stateLength) ? stateLength : policy.minLogBytes();
-        return Math.clamp(Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()), 1, policy.maxLogBytes());
+        return Math.max(1, Math.max(Math.min(least, policy.minLogBytes()), amortizingBytes()));
     }
 
+    /** The log would never reach the present length of a state that grows as fast. */
     private long amortizingBytes()
     {
-        return (long)(stateLength / 100.0 * policy.logPercent());
+        final long bytes = (long)(Math.min(stateLength, earlierLength) / 100.0 * policy.logPercent());
+        return Math.min(bytes, policy.maxLogBytes());
     }
 
     /** Whether the log since the last snapshot has so many times {@link #intervalBytes()}. */
@@ -241,9 +273,11 @@ final class SnapshotSchedule
     {
         isRequested = false;
         hasFailed = false;
+        failedSurplus = Long.MIN_VALUE;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
         lastNs = nowNs;
         lastBytes = appliedBytes;
+        earlierLength = stateLength;
     }
 
     /** The snapshot has not become durable. The entries that made it due still count, so the next one must wait. */
@@ -251,5 +285,11 @@ final class SnapshotSchedule
     {
         hasFailed = true;
         failedNs = nowNs;
+    }
+
+    /** The disk was full after so many bytes of the snapshot. The state's length may be far more than it needs. */
+    void onDiskFull(final long writtenLength)
+    {
+        failedSurplus = writtenLength - earlierLength;
     }
 }

@@ -75,6 +75,20 @@ class LogPurgeTest
     }
 
     @Test
+    void shouldWarnOnceWhenItHasOrGetsTooManyFilesOpen()
+    {
+        final LogHarness harness = log(new SimDisk(), Durability.BATCH);
+        harness.log.warnBeyond(2);
+        harness.append(5);
+        assertEquals(0, harness.errors.size());
+        harness.append(200);
+        assertEquals(1, harness.errors.size());
+        assertTrue(harness.errors.getFirst().getMessage().startsWith("the log has 3 files open"));
+        harness.log.warnBeyond(2);
+        assertEquals(2, harness.errors.size());
+    }
+
+    @Test
     void shouldKeepTheSegmentInUseWhateverIsPurged()
     {
         final LogHarness harness = log(new SimDisk(), Durability.BATCH);
@@ -106,6 +120,22 @@ class LogPurgeTest
         harness.open();
         harness.check();
         assertEquals(SNAPSHOT_CRC, harness.log.frameCrcAt(SNAPSHOT_INDEX));
+    }
+
+    @Test
+    void shouldLeaveNoGapWhenItIsResetBeforeTheFlusherHasDeletedWhatWasGivenUp()
+    {
+        final SimDisk disk = new SimDisk();
+        final LogHarness harness = log(disk, Durability.BATCH);
+        harness.append(200);
+        harness.sync();
+        while (harness.log.flush() > 0)
+        {
+            harness.pump();
+        }
+        assertTrue(harness.log.purgeTo(150) > 50);
+        reset(harness);
+        assertEquals(SNAPSHOT_INDEX + 1, log(disk.afterKill(), Durability.BATCH).log.firstIndex());
     }
 
     @Test
