@@ -324,7 +324,8 @@ class ClusterGatewayTest
         final ClusterGateway gateway = cluster.closedLater(
             ClusterGateway.launch(cluster.gatewayContext(0), cluster.clientContext()));
         cluster.await(() -> null != gateway.failure());
-        assertTrue(cluster.hasError("does not run a ServiceBridge"), cluster.errors::toString);
+        // The error handler hears of the failure a moment later.
+        cluster.await(() -> cluster.hasError("does not run a ServiceBridge"));
     }
 
     private String certificate(final String name, final ClientIdentity.Role role) throws Exception
