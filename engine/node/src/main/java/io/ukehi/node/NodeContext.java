@@ -935,8 +935,8 @@ public final class NodeContext
 
     /**
      * A snapshot that is due by entries waits until the log since the last snapshot has reached this percentage of that
-     * snapshot's size. At 100, snapshots write no more than the log does. With 0, the size of a snapshot does not delay
-     * the next one.
+     * snapshot's size. At 100, a snapshot writes no more than the log that follows it. With 0, the size of a snapshot
+     * does not delay the next one.
      */
     public NodeContext snapshotLogPercent(final long value)
     {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -75,18 +76,22 @@ final class NodeStorage
     void open()
     {
         final boolean hasSnapshots = SnapshotStore.isIn(snapshotStorage);
+        final AtomicBoolean isRefused = new AtomicBoolean();
         final CompletableFuture<Optional<SnapshotManifest>> intact = hasSnapshots ?
-            CompletableFuture.supplyAsync(() -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig()),
+            CompletableFuture.supplyAsync(
+                () -> SnapshotStore.newestIntact(snapshotStorage, snapshotConfig(), isRefused::get),
                 runnable -> new NodeThread(runnable, context.threadName() + "-snapshots").start()) :
             CompletableFuture.completedFuture(Optional.empty());
         try
         {
             openLog(hasSnapshots, () -> join(intact).map(SnapshotManifest::index).orElse(0L));
         }
-        finally
+        catch (final Throwable thrown)
         {
-            // After an error the caller closes the storage that the other thread reads.
+            // The caller closes the storage that the other thread reads.
+            isRefused.set(true);
             intact.exceptionally(ignore -> Optional.empty()).join();
+            throw thrown;
         }
         openSnapshots(join(intact).orElse(null));
     }

@@ -175,7 +175,7 @@ final class ReplicaSnapshots
             return chunks;
         }
         final SnapshotManifest loaded = load.complete();
-        schedule.stateLength = stateLength();
+        measureState();
         schedule.onBegun(applier.appliedBytes(), nowNs);
         checks.onLoaded(loaded.index(), 0 != loaded.stateDigest());
         raft.digests().onLoaded();
@@ -247,7 +247,7 @@ final class ReplicaSnapshots
     private void observe(final Raft raft, final long nowNs)
     {
         hasPeers = raft.configuration().members().length > 1;
-        schedule.stateLength = stateLength();
+        measureState();
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
         schedule.isShortOfSpace = retention.needsSnapshot();
         schedule.freeLength = retention.freeLength;
@@ -257,9 +257,10 @@ final class ReplicaSnapshots
         rates.onCycle(raft, applier.appliedBytes(), nowNs);
     }
 
-    private long stateLength()
+    private void measureState()
     {
-        return Math.max(applier.stateSize(), null == store.newest() ? 0 : lastLength());
+        schedule.stateSize = applier.stateSize();
+        schedule.stateLength = Math.max(schedule.stateSize, null == store.newest() ? 0 : lastLength());
     }
 
     /** Whether this member writes a snapshot that is worth a turn. */

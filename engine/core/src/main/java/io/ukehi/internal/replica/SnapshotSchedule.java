@@ -50,12 +50,15 @@ final class SnapshotSchedule
     boolean isShortOfSpace;
     /** Expected length of the next snapshot. */
     long stateLength;
+    /** What the state machine counts. Unlike {@link #stateLength}, it can fall below the last snapshot's length. */
+    long stateSize;
+    private long begunSize;
     long freeLength = Long.MAX_VALUE;
     /** The state's length at the last snapshot, or at the start. */
     private long earlierLength = Long.MAX_VALUE;
     private boolean hasFailed;
     private long failedNs;
-    /** Room for the last snapshot, less the state's length then, if the disk was too full for it. */
+    /** Room for the last snapshot, less the state's size then, if the disk was too full for it. */
     private long failedSurplus = Long.MIN_VALUE;
     private boolean isTimed;
     private long lastNs;
@@ -130,7 +133,7 @@ final class SnapshotSchedule
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
-        return isShortOfSpace && freeLength - stateLength > failedSurplus &&
+        return isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
             appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
     }
 
@@ -278,6 +281,7 @@ final class SnapshotSchedule
         lastNs = nowNs;
         lastBytes = appliedBytes;
         earlierLength = stateLength;
+        begunSize = Math.max(0, stateSize);
     }
 
     /** The snapshot has not become durable. The entries that made it due still count, so the next one must wait. */
@@ -287,9 +291,9 @@ final class SnapshotSchedule
         failedNs = nowNs;
     }
 
-    /** The disk was full after so many bytes of the snapshot. The state's length may be far more than it needs. */
+    /** The disk was full after so many bytes of the snapshot. The state's size may be far more than it needs. */
     void onDiskFull(final long writtenLength)
     {
-        failedSurplus = writtenLength - earlierLength;
+        failedSurplus = writtenLength - begunSize;
     }
 }

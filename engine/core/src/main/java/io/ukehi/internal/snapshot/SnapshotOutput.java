@@ -274,6 +274,8 @@ public final class SnapshotOutput implements SnapshotJob
         }
         catch (final StorageFullException ex)
         {
+            // An unfinished transfer may have taken the room, and nobody may ever continue it.
+            deleteOtherTransfers(true);
             end(Outcome.DISK_FULL, true);
             return 1;
         }
@@ -283,7 +285,7 @@ public final class SnapshotOutput implements SnapshotJob
     private void begin()
     {
         ring = ChunkRing.of(chunkLength, ring);
-        deleteOtherTransfers();
+        deleteOtherTransfers(isReceived);
         if (!isReceived)
         {
             deleteFiles(stem);
@@ -307,14 +309,18 @@ public final class SnapshotOutput implements SnapshotJob
         resumedChunks = writtenChunks;
     }
 
-    /** Members take their snapshots at different indexes, so the next leader seldom continues a transfer. */
-    private void deleteOtherTransfers()
+    /**
+     * Members take their snapshots at different indexes, so the next leader seldom continues a transfer.
+     *
+     * @param isAll whether those of later snapshots go too.
+     */
+    private void deleteOtherTransfers(final boolean isAll)
     {
         for (final String name : storage.list())
         {
             final String other = SnapshotFiles.stemOf(name);
             if (SnapshotFiles.isOurs(name) && name.endsWith(SnapshotFiles.OFFER) &&
-                (isReceived ? !other.equals(stem) : other.compareTo(stem) < 0) &&
+                (isAll ? !other.equals(stem) : other.compareTo(stem) < 0) &&
                 !storage.exists(other + SnapshotFiles.MANIFEST))
             {
                 deleteFiles(other);

@@ -16,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,7 @@ public final class SnapshotStore
     private final List<SnapshotHold> uses = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private ErrorHandler errors = error -> {};
+    private BooleanSupplier isVerifyingNeedless = () -> false;
     /** The index of the newest snapshot in which a reader has found damage; 0 if none has. */
     private long damagedIndex;
     private boolean wasFull;
@@ -90,10 +93,16 @@ public final class SnapshotStore
         return Stream.of(storage.list()).anyMatch(SnapshotFiles::isOurs);
     }
 
-    /** The snapshot that {@link #open} would find to be the newest. Changes nothing, and takes as long. */
-    public static Optional<SnapshotManifest> newestIntact(final Storage storage, final SnapshotConfig config)
+    /**
+     * The snapshot that {@link #open} would find to be the newest. Changes nothing, and takes as long.
+     *
+     * @param isNeedless ends the search early, with a {@link CancellationException}.
+     */
+    public static Optional<SnapshotManifest> newestIntact(
+        final Storage storage, final SnapshotConfig config, final BooleanSupplier isNeedless)
     {
         final SnapshotStore store = new SnapshotStore(storage, config);
+        store.isVerifyingNeedless = isNeedless;
         // The names begin with the index and the term.
         for (final String name : new TreeSet<>(List.of(storage.list())).reversed())
         {
@@ -181,6 +190,10 @@ public final class SnapshotStore
         int chunk = 0;
         for (int number = 0; chunk < manifest.chunkCount(); number++)
         {
+            if (isVerifyingNeedless.getAsBoolean())
+            {
+                throw new CancellationException();
+            }
             final SnapshotPart part = SnapshotPart.open(
                 storage, stem, number, manifest.chunkLength(), Storage.Mapping.READ_ONLY);
             if (null == part)

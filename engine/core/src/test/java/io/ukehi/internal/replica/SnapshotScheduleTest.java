@@ -276,13 +276,15 @@ class SnapshotScheduleTest
         schedule.isAtOwnTime = true;
         schedule.isShortOfSpace = true;
         schedule.freeLength = 50_000;
+        schedule.stateSize = 100_000;
         schedule.onBegun(0, 0);
         schedule.onDiskFull(50_000);
         assertFalse(schedule.isDue(700, 0, 7_000, null, 0));
         schedule.freeLength = 60_000;
         assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
         schedule.freeLength = 45_000;
-        schedule.stateLength = 40_000;
+        // The expected length stays that of the last snapshot.
+        schedule.stateSize = 40_000;
         assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
     }
 }

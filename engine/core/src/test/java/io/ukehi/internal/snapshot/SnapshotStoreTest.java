@@ -15,6 +15,7 @@ import io.ukehi.sim.SimDiskFaults;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -223,7 +224,7 @@ class SnapshotStoreTest
         snapshots.take(10, 3);
         snapshots.take(20, 5);
         disk.flipBit(SnapshotFiles.part(SnapshotFiles.stem(20, Snapshots.term(20)), 2), 700, 3);
-        final SnapshotManifest intact = SnapshotStore.newestIntact(disk, Snapshots.CONFIG).orElseThrow();
+        final SnapshotManifest intact = SnapshotStore.newestIntact(disk, Snapshots.CONFIG, () -> false).orElseThrow();
         final SnapshotStore store = SnapshotStore.open(disk, Snapshots.CONFIG, intact);
         assertEquals(10, store.newest().index());
         assertEquals(1, store.damaged().size());
@@ -449,5 +450,22 @@ class SnapshotStoreTest
         assertFalse(filesOf(stem, disk).isEmpty());
         target.take(40, 3);
         assertEquals(List.of(), filesOf(stem, disk));
+    }
+
+    @Test
+    void shouldRemoveAnUnfinishedTransferWhenAnEarlierSnapshotFindsNoRoom()
+    {
+        final Snapshots target = new Snapshots(disk);
+        final String stem = receivePart(target, 30);
+        disk.capacity(disk.allocated() + 2048);
+        assertEquals(SnapshotOutput.Outcome.DISK_FULL, target.take(20, 30));
+        assertEquals(List.of(), filesOf(stem, disk));
+    }
+
+    @Test
+    void shouldEndTheSearchForAnIntactSnapshotWhenNobodyNeedsIt()
+    {
+        new Snapshots(disk).take(10, 3);
+        assertThrows(CancellationException.class, () -> SnapshotStore.newestIntact(disk, Snapshots.CONFIG, () -> true));
     }
 }

@@ -44,7 +44,7 @@ final class Limits
         final long needed = FILES + (long)FILES_PER_PEER * (context.memberAddresses().size() - 1) +
             (long)FILES_PER_CLIENT * context.sessionLimit();
         // The node warns when its logs have a quarter of the descriptors.
-        final long logMebibytes = (long)((double)limit / 4 / context.groups() * context.segmentLength() / MEBIBYTE);
+        final long logMebibytes = (long)((double)limit / 4 * context.segmentLength() / MEBIBYTE);
         return limit < needed ?
             Finding.warning(what, "a process may have " + limit + " of them: " + context.sessionLimit() +
                 " clients need " + needed + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)") :

@@ -75,7 +75,7 @@ public final class StartRehearsal
         final IdentityFile.Identity owner = found.identity();
         return null == owner || !Files.isDirectory(directory) ? null : SnapshotStore.newestIntact(
             new ReadOnlyStorage(directory), new SnapshotConfig(owner.clusterId(), owner.groupId(),
-            SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT)).orElse(null);
+            SnapshotConfig.CHUNK_LENGTH_DEFAULT, SnapshotConfig.RETENTION_DEFAULT), () -> false).orElse(null);
     }
 
     /** The log id in the first native segment, for a directory without an identity; 0 if there is none. */
