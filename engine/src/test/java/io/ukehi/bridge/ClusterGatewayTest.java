@@ -347,7 +347,7 @@ class ClusterGatewayTest
             cluster.clientContext().securityDirectoryName(certificate("gateway", ClientIdentity.Role.ADMIN))));
         echo(cluster.connect(cluster.toGateway()), "echo");
         cluster.await(() -> null != refused.failure());
-        assertTrue(cluster.hasError("role admin"), cluster.errors::toString);
+        cluster.await(() -> cluster.hasError("role admin"));
     }
 
     @Tag("long")
