@@ -14,6 +14,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -64,13 +65,21 @@ final class LocalClusters implements AutoCloseable
         takeTurns(without, with, Math.max(1, pairs / 2), load -> load.rate(turnMs));
         final double[] rate = takeTurns(without, with, pairs, load -> load.rate(turnMs));
         final double[] p50 = takeTurns(without, with, Math.max(1, pairs / 2), load -> load.p50Us(turnMs));
-        System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %.3f%n",
-            what, rate[0], rate[1], pairs, rate[2]);
-        System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %.3f%n",
-            what, p50[0], p50[1], Math.max(1, pairs / 2), p50[2]);
+        System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %s%n",
+            what, rate[0], rate[1], pairs, ratioOf(rate));
+        System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %s%n",
+            what, p50[0], p50[1], Math.max(1, pairs / 2), ratioOf(p50));
     }
 
-    /** Returns the medians of the first load, of the second, and of their ratio. Each goes first in half the pairs. */
+    private static String ratioOf(final double[] turns)
+    {
+        return String.format("%.3f (95 %% interval: %.3f to %.3f)", turns[2], turns[3], turns[4]);
+    }
+
+    /**
+     * Returns the medians of the first load, of the second, and of their ratio, and then the ends of the 95 %
+     * confidence interval of that ratio. Each load goes first in half the pairs.
+     */
     static double[] takeTurns(
         final ClosedLoop first, final ClosedLoop second, final int pairs, final ToDoubleFunction<ClosedLoop> measure)
     {
@@ -83,7 +92,11 @@ final class LocalClusters implements AutoCloseable
             }
             results[2][i] = results[1][i] / results[0][i];
         }
-        return Stream.of(results).mapToDouble(values -> ClosedLoop.median(values, pairs)).toArray();
+        // The number of pairs below the true median is binomial, whatever the noise is like.
+        final int outside = (int)Math.max(0, Math.round((pairs - 1.96 * Math.sqrt(pairs)) / 2) - 1);
+        final double[] ratios = DoubleStream.of(results[2]).sorted().toArray();
+        return DoubleStream.concat(Stream.of(results).mapToDouble(values -> ClosedLoop.median(values, pairs)),
+            DoubleStream.of(ratios[outside], ratios[pairs - 1 - outside])).toArray();
     }
 
     @Override
