@@ -19,7 +19,7 @@ final class RebootMutants
             of("long snapshots stay without their log", 104, "replica/Retention",
                 "Long.MAX_VALUE : log.firstIndex() - 1", "Long.MAX_VALUE : 0"),
             of("a transfer that was cut stays", 104, "snapshot/SnapshotOutput",
-                "deleteOtherTransfers();", ""),
+                "deleteOtherTransfers(isReceived);", ""),
             of("a large state is written as often as a small one", 105, "replica/SnapshotSchedule",
                 "earlierLength) / 100.0", "earlierLength) / 200.0"),
             of("a snapshot is sent more slowly than the log grows", 106, "replica/SnapshotRates",

@@ -2,13 +2,14 @@ package io.ukehi.sim;
 
 import java.io.PrintStream;
 import java.util.ArrayDeque;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
  * Runs the simulator, from a test with {@link #check} or from the command line with {@code --seed N [--seeds N]
- * [--events N] [--trace | --digest | --mix-ups]}. The command line runs each seed as a cluster with faults
+ * [--events N] [--trace | --digest | --mix-ups | --upgrades]}. The command line runs each seed as a cluster with faults
  * ({@link World}), with {@link Restores}, {@link Upgrades} and {@link Reboots}, and as clusters with operators'
- * mistakes ({@link MixUps}). With {@code --mix-ups} it runs only the last.
+ * mistakes ({@link MixUps}). {@code --mix-ups} and {@code --upgrades} run only that part.
  */
 public final class Simulate
 {
@@ -34,7 +35,7 @@ public final class Simulate
         long events = 20_000;
         boolean isTracing = false;
         boolean isDigest = false;
-        boolean isMixUps = false;
+        LongFunction<String> part = null;
         for (int i = 0; i < args.length; i++)
         {
             switch (args[i])
@@ -44,10 +45,12 @@ public final class Simulate
                 case "--events" -> events = Long.parseLong(args[++i]);
                 case "--trace" -> isTracing = true;
                 case "--digest" -> isDigest = true;
-                case "--mix-ups" -> isMixUps = true;
+                case "--mix-ups" -> part = Simulate::mixUpReport;
+                case "--upgrades" -> part = Simulate::upgradeReport;
                 default ->
                 {
-                    out.println("usage: simulate [--seed N] [--seeds N] [--events N] [--trace | --digest | --mix-ups]");
+                    out.println("usage: simulate [--seed N] [--seeds N] [--events N] " +
+                        "[--trace | --digest | --mix-ups | --upgrades]");
                     return 2;
                 }
             }
@@ -60,23 +63,24 @@ public final class Simulate
             }
             return 0;
         }
-        return isMixUps ? mixUp(seed, seeds, out) : live(seed, seeds, events, isTracing, out);
+        return null != part ? runPart(part, seed, seeds, out) : live(seed, seeds, events, isTracing, out);
     }
 
-    private static int mixUp(final long seed, final long seeds, final PrintStream out)
+    /** @param part runs one of a seed's simulations, and returns what went wrong, or null. */
+    private static int runPart(
+        final LongFunction<String> part, final long seed, final long seeds, final PrintStream out)
     {
         int bad = 0;
         for (long i = 0; i < seeds; i++)
         {
-            bad += isMixedUpWell(seed + i, out) ? 0 : 1;
+            bad += isGood(part.apply(seed + i), out) ? 0 : 1;
         }
         out.printf("%d of %d seeds violate a rule%n", bad, seeds);
         return bad > 0 ? 1 : 0;
     }
 
-    private static boolean isMixedUpWell(final long seed, final PrintStream out)
+    private static boolean isGood(final String report, final PrintStream out)
     {
-        final String report = mixUpReport(seed);
         if (null != report)
         {
             out.println(report);
@@ -91,14 +95,20 @@ public final class Simulate
         return reportOf(world::run, world::describe, seed + " --mix-ups");
     }
 
+    /** What went wrong in a seed's {@link Upgrades}, null if nothing did. */
+    private static String upgradeReport(final long seed)
+    {
+        final Upgrades upgrades = new Upgrades(seed);
+        return reportOf(upgrades::run, upgrades::describe, seed + " --upgrades");
+    }
+
     /** What went wrong first in a seed's small simulations; null if nothing did. */
     private static String smallReport(final long seed)
     {
         final Restores restores = new Restores(seed);
-        final Upgrades upgrades = new Upgrades(seed);
         final Reboots reboots = new Reboots(seed);
         String report = reportOf(restores::run, restores::describe, Long.toString(seed));
-        report = null != report ? report : reportOf(upgrades::run, upgrades::describe, Long.toString(seed));
+        report = null != report ? report : upgradeReport(seed);
         report = null != report ? report : reportOf(reboots::run, reboots::describe, Long.toString(seed));
         return null != report ? report : mixUpReport(seed);
     }
@@ -148,7 +158,7 @@ public final class Simulate
                 new Restores(seed + i).run();
                 Upgrades.simulate(seed + i);
                 Reboots.simulate(seed + i);
-                bad += isMixedUpWell(seed + i, out) ? 0 : 1;
+                bad += isGood(mixUpReport(seed + i), out) ? 0 : 1;
             }
             catch (final Violation violation)
             {
