@@ -241,8 +241,7 @@ final class UpgradeRules
     {
         observe();
         final Finding newest = newestResult();
-        check(null == departure() && (null == newest || newest.index() <= ledger.appliedIndex ||
-            ledger.failed.containsKey(ledger.appliedIndex)),
+        check(null == departure() && (null == newest || newest.index() <= ledger.appliedIndex),
             "a member passes all results of its log before it takes part", ledger.appliedIndex);
     }
 

@@ -2,6 +2,9 @@ package io.ukehi.internal.checks;
 
 import io.ukehi.codecs.client.Consistency;
 import io.ukehi.codecs.client.SourceKind;
+import io.ukehi.internal.consensus.Raft;
+import io.ukehi.internal.raft.Digests;
+import io.ukehi.internal.raft.Message;
 import io.ukehi.internal.replica.SnapshotPolicy;
 import io.ukehi.statemachine.ForwardingStateMachine;
 import io.ukehi.statemachine.StateMachine;
@@ -65,6 +68,34 @@ class ChecksTest extends ThreeMembers
         run(20_000);
         assertEquals(index + 2, one.replica.log().lastIndex());
         all.forEach(member -> assertEquals(Long.MAX_VALUE, member.replica.checks().untilNs()));
+    }
+
+    /** A start takes a result for proof that its check is committed. The next leader may have a check there too. */
+    @Test
+    void shouldRecordNoResultWhenOnlyTheLogOfALaterLeaderHasCommittedThatIndex()
+    {
+        begin(Build::new);
+        final long checkIndex = offer("pay") + 1;
+        run(20);
+        two.stop();
+        three.stop();
+        run(100);
+        final Raft raft = one.replica.raft();
+        assertEquals(List.of(checkIndex, checkIndex - 1), List.of(one.replica.log().lastIndex(), raft.commitIndex()));
+
+        final Digests digests = new Digests().reset(checkIndex).set(Digests.Part.MACHINE, 1);
+        for (final int id : List.of(2, 3))
+        {
+            final Message report = raft.message(Message.Type.CHECK_REPORT, id);
+            report.term = raft.term() + 1;
+            report.commitIndex = checkIndex;
+            raft.step(report.body(digests.buffer(), 0, Digests.LENGTH));
+        }
+        run(1);
+        assertEquals(one, leader());
+        assertEquals(checkIndex, one.replica.log().lastIndex());
+        one.start(new Build());
+        assertTrue(one.replica.raft().commitIndex() < checkIndex);
     }
 
     @Test

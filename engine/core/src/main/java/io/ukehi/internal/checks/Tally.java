@@ -109,6 +109,11 @@ final class Tally
         {
             return false;
         }
+        // A leader that has been replaced gets reports too, about another log with other entries at these indexes.
+        if (raft.commitIndex() < Math.max(checkIndex, raft.findings().failuresEnd()))
+        {
+            return false;
+        }
         return Question.FAILURE != question ? report.digests.index() == checkIndex :
             null != report.failure && report.failure.index() > raft.findings().result().index() &&
             report.failure.index() <= raft.commitIndex();

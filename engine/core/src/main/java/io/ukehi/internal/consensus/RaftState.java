@@ -126,8 +126,8 @@ final class RaftState
     {
         findings.reset(membership.index());
         readConfigurations(Math.max(log.firstIndex(), membership.index() + 1));
-        // Members report only entries that they have applied. So the replay passes every result of the log.
-        commitIndex = Math.max(commitIndex, findings.result().index());
+        // The replay must pass every result of the log, and cannot wait for a leader to commit a failure on the way.
+        commitIndex = Math.max(commitIndex, findings.provenIndex());
         membership.onCommitted(commitIndex);
     }
 

@@ -25,6 +25,7 @@ public final class Findings
     private final Digests result = new Digests();
     private final Digests resultBefore = new Digests();
     private long resultPosition;
+    private long provenIndex;
     /** Those that the member has yet to follow. */
     private final ArrayDeque<Recorded> failures = new ArrayDeque<>();
     /** No other failure has a later position. */
@@ -36,6 +37,7 @@ public final class Findings
         result.reset(0);
         resultBefore.reset(0);
         resultPosition = 0;
+        provenIndex = 0;
         failures.clear();
         followedPosition = snapshotIndex;
     }
@@ -50,6 +52,7 @@ public final class Findings
             resultPosition = position;
             Invariant.check(result.read(payload, offset, length) && result.index() < position,
                 "the result of a check can be read", position);
+            provenIndex = Math.max(result.index(), failuresEnd());
         }
         else if (EntryType.FAILURE == type)
         {
@@ -77,6 +80,15 @@ public final class Findings
     public Digests result()
     {
         return result;
+    }
+
+    /**
+     * The index up to which a result has proved the log to be committed. A leader records one only when it has
+     * committed the check, and all failures of its log.
+     */
+    public long provenIndex()
+    {
+        return provenIndex;
     }
 
     /** The oldest failure that the member has yet to follow, committed or not; null if there is none. */
