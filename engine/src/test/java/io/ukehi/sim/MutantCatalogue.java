@@ -412,8 +412,8 @@ final class MutantCatalogue
         add(36, "a snapshot tells of members who came later", "internal/consensus/Membership",
             "return indexes[0] <= index && at(index).voters().length > 0;", "return at(index).voters().length > 0;");
         add(36, "a snapshot tells of members who are not committed", "internal/replica/ReplicaSnapshots",
-            "members = membersAt(raft, index);",
-            "members = null == membersAt(raft, index) ? null : raft.configuration();");
+            "members = raft.configurationAt(index);",
+            "members = null == raft.configurationAt(index) ? null : raft.configuration();");
         add(37, "the new voters of a joint configuration decide alone", "internal/consensus/Membership",
             "return current.isJoint() ?\n            Math.min(reached, reachedBy(current.oldVoters(), oldVoterMask, " +
             "values, own)) : reached;", "return reached;");

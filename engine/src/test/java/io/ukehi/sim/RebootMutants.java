@@ -34,8 +34,6 @@ final class RebootMutants
                 " && checks.coverState()", ""),
             of("the log of a member that catches up takes the room of its snapshot", 109, "replica/Replica",
                 "snapshots.needsRoom()", "false"),
-            of("a new member takes no snapshot before the entry that adds it", 109, "replica/ReplicaSnapshots",
-                "? applied : known", "? null : known"),
             of("a member notices only a full disk", 109, "replica/Retention",
                 "store.freeLength()", "Long.MAX_VALUE"));
     }

@@ -381,7 +381,7 @@ final class ReplicaSnapshots
     private int begin(final Raft raft, final long nowNs)
     {
         final long index = applier.appliedIndex();
-        final Configuration members = membersAt(raft, index);
+        final Configuration members = raft.configurationAt(index);
         output = null == members ? null : store.take(index, applier.appliedTerm());
         if (null == output)
         {
@@ -416,14 +416,6 @@ final class ReplicaSnapshots
         writer = new RecordWriter(output);
         frozen = new FrozenState(applier, writer, task, sessions);
         return 1;
-    }
-
-    /** Raft forgets a configuration when the next one is committed, which may be far ahead. Null if it is unknown. */
-    private Configuration membersAt(final Raft raft, final long appliedIndex)
-    {
-        final Configuration known = raft.configurationAt(appliedIndex);
-        final Configuration applied = applier.appliedLimits().agreed();
-        return null == known && applied.members().length > 0 ? applied : known;
     }
 
     private long expectedLength(final SnapshotTask task)
