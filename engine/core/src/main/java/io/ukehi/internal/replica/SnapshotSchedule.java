@@ -48,6 +48,7 @@ final class SnapshotSchedule
     boolean isCountingEntries = true;
     boolean isAtOwnTime;
     boolean isShortOfSpace;
+    boolean isLogFull;
     /** Expected length of the next snapshot. */
     long stateLength;
     /** What the state machine counts. Unlike {@link #stateLength}, it can fall below the last snapshot's length. */
@@ -132,9 +133,11 @@ final class SnapshotSchedule
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
+        // A full log grows no more. The entries before an attempt that met a full disk are still in it.
+        final boolean isRepeated = isLogFull && !hasFailed && Long.MIN_VALUE != failedSurplus;
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
         return isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
-            appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare);
+            (isRepeated || appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare));
     }
 
     private boolean isLongEnough(

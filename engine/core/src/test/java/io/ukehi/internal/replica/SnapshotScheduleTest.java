@@ -286,5 +286,11 @@ class SnapshotScheduleTest
         // The expected length stays that of the last snapshot.
         schedule.stateSize = 40_000;
         assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
+
+        assertFalse(schedule.isDue(700, 0, 10, null, 0));
+        schedule.isLogFull = true;
+        schedule.onFailed(0);
+        assertFalse(schedule.isDue(700, 0, 10, null, 0));
+        assertTrue(schedule.isDue(700, 0, 10, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
     }
 }
