@@ -12,6 +12,8 @@ import io.ukehi.statemachine.TableDigests;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -70,32 +72,42 @@ class ChecksTest extends ThreeMembers
         all.forEach(member -> assertEquals(Long.MAX_VALUE, member.replica.checks().untilNs()));
     }
 
-    /** A start takes a result for proof that its check is committed. The next leader may have a check there too. */
-    @Test
-    void shouldRecordNoResultWhenOnlyTheLogOfALaterLeaderHasCommittedThatIndex()
+    /**
+     * The log of a later leader may have another check at that index, or a failure before it. A start takes a result
+     * for proof that its check is committed, and that the log has all failures up to there.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRecordNoResultFromReportsOfALaterTerm(final boolean isCheckCommitted)
     {
         begin(Build::new);
+        final Raft raft = one.replica.raft();
         final long checkIndex = offer("pay") + 1;
-        run(20);
+        final long commitIndex = isCheckCommitted ? checkIndex : checkIndex - 1;
+        while (raft.commitIndex() < commitIndex)
+        {
+            // The followers must not hear of the commit.
+            nowNs += MS;
+            List.of(two, three, one).forEach(Member::cycle);
+        }
         two.stop();
         three.stop();
-        run(100);
-        final Raft raft = one.replica.raft();
-        assertEquals(List.of(checkIndex, checkIndex - 1), List.of(one.replica.log().lastIndex(), raft.commitIndex()));
+        run(120);
+        assertEquals(List.of(checkIndex, commitIndex), List.of(one.replica.log().lastIndex(), raft.commitIndex()));
 
         final Digests digests = new Digests().reset(checkIndex).set(Digests.Part.MACHINE, 1);
         for (final int id : List.of(2, 3))
         {
             final Message report = raft.message(Message.Type.CHECK_REPORT, id);
             report.term = raft.term() + 1;
-            report.commitIndex = checkIndex;
+            report.commitIndex = checkIndex + 1;
             raft.step(report.body(digests.buffer(), 0, Digests.LENGTH));
         }
         run(1);
         assertEquals(one, leader());
         assertEquals(checkIndex, one.replica.log().lastIndex());
         one.start(new Build());
-        assertTrue(one.replica.raft().commitIndex() < checkIndex);
+        assertTrue(one.replica.raft().commitIndex() <= commitIndex);
     }
 
     @Test

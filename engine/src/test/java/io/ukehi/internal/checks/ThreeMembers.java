@@ -145,7 +145,7 @@ abstract class ThreeMembers
             return subscriber.text;
         }
 
-        private void cycle()
+        void cycle()
         {
             final long beginNs = workNs;
             try

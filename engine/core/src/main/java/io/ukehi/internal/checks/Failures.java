@@ -124,7 +124,7 @@ final class Failures
         if (null != own && (raft.findings().result().index() > own.index() || null != raft.findings().nextFailure()))
         {
             depart(own.index(), "a majority has applied it, but it " + (null == applier.failedCalls().thrown() ?
-                "was skipped here. Start the member again, without this entry in ukehi.skip.entry" :
+                "was skipped here. Start the member again, without this entry in ukehi.skip.entry if that is set" :
                 "throws here: " + applier.failedCalls().thrown().getCause()));
             return goOn(isReplaying);
         }

@@ -56,6 +56,7 @@ final class Reports
             report.digests.read(message.body, message.offset, Digests.LENGTH);
             report.failure =
                 Failure.decode(message.body, message.offset + Digests.LENGTH, message.length - Digests.LENGTH);
+            report.term = message.term;
             report.commitIndex = message.commitIndex;
             report.wantedIndex = message.index;
             count++;

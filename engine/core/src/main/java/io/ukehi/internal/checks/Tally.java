@@ -109,8 +109,8 @@ final class Tally
         {
             return false;
         }
-        // A leader that has been replaced gets reports too, about another log with other entries at these indexes.
-        if (raft.commitIndex() < Math.max(checkIndex, raft.findings().failuresEnd()))
+        // A leader that has been replaced gets reports too. They are about a log with entries that it does not have.
+        if (report.term > raft.term())
         {
             return false;
         }

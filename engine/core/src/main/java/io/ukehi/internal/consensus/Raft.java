@@ -414,6 +414,7 @@ public final class Raft implements PeerHandler
             case TIMEOUT_NOW, READ_INDEX_REPLY -> isOfFollowedLeader(message);
             case ACK, SNAPSHOT_STATUS, READ_INDEX_REQUEST -> isForThisLeader(message);
             // Votes have their own rules for terms. Committed entries and states are the same in every term.
+            // But a leader records nothing from a report of a later term.
             case VOTE_REQUEST, VOTE_REPLY, REPAIR_REQUEST, REPAIR_REPLY -> true;
             case SNAPSHOT_DIGEST, CHECK_REPORT, DIGEST_TRAIL -> true;
         };

@@ -83,8 +83,8 @@ public final class Findings
     }
 
     /**
-     * The index up to which a result has proved the log to be committed. A leader records one only when it has
-     * committed the check, and all failures of its log.
+     * The index up to which a result has proved the log to be committed. A leader records one only when a majority has
+     * applied its check, and has committed all failures of the leader's log.
      */
     public long provenIndex()
     {
