@@ -106,6 +106,8 @@ final class LastChecks
     /** Each user makes its last calls, and gets the rest of its messages. Then the cluster comes to rest again. */
     private void checkUsers(final long timeoutNs)
     {
+        // A leader that lowers its limit under a command in flight leaves its outcome unknown, as the manual says.
+        await(this::knowsLimits, world.timeNs() + timeoutNs, "the leader learns the limit of each restarted member");
         world.users().finish();
         final long deadlineNs = world.timeNs() + 2 * timeoutNs;
         await(() ->
@@ -115,6 +117,14 @@ final class LastChecks
         }, deadlineNs, "every user gets its replies and messages");
         targetIndex = 0;
         await(this::isConverged, deadlineNs, "the cluster comes to rest after the users have left");
+    }
+
+    private boolean knowsLimits()
+    {
+        final SimNode leader = world.leader();
+        return null != leader && world.nodes().stream()
+            .filter(node -> node.isUp() && leader.raft().configuration().isMember(node.id()))
+            .allMatch(node -> leader.raft().maxCommandLength() <= node.maxCommandLength());
     }
 
     private void await(final BooleanSupplier isSo, final long deadlineNs, final String what)

@@ -63,6 +63,7 @@ final class SimNode implements RaftInvariants.Replica
     private boolean isUp;
     private long bootId = 1;
     private long startCount;
+    private int maxCommandLength;
     private long introductionDueNs;
     /** The process stood still after the reading of its clock: until the end of the cycle it is what it was then. */
     private boolean isStalled;
@@ -131,6 +132,7 @@ final class SimNode implements RaftInvariants.Replica
         config.keys = world.keys().termsOf(id);
         config.maxCommandLength = world.dialect().maxCommandLength() /
             (settings.hasShortLimits && world.dialect().isKeyValue() && 0 == random.nextInt(4) ? SHORT_LIMIT_PART : 1);
+        maxCommandLength = config.maxCommandLength;
         rules.begin();
         if (snapshotIndex > 0)
         {
@@ -478,6 +480,12 @@ final class SimNode implements RaftInvariants.Replica
     public Raft raft()
     {
         return null == replica ? null : replica.raft();
+    }
+
+    /** The longest command by the settings of this run. */
+    int maxCommandLength()
+    {
+        return maxCommandLength;
     }
 
     @Override
