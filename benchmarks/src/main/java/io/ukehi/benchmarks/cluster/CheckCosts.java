@@ -9,6 +9,7 @@ import io.ukehi.node.UkehiNode;
 import io.ukehi.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -56,12 +57,19 @@ final class CheckCosts implements Callable<Integer>
     {
         try (LocalClusters clusters = new LocalClusters(directory))
         {
-            final List<UkehiNode> without =
-                clusters.launch(MEMBERS, context -> context.stateMachine(machine.get()).checkIntervalNs(0));
-            final List<UkehiNode> with = clusters.launch(MEMBERS, context -> context.stateMachine(machine.get()));
-            LocalClusters.compare("checks of " + name, load.apply(clusters.connect(without, null)),
-                load.apply(clusters.connect(with, null)), TimeUnit.SECONDS.toMillis(seconds), TURN_MS);
-            if (0 == with.getFirst().counter(NodeCounters.Kind.CHECKED_INDEX))
+            final List<ClosedLoop> without = new ArrayList<>();
+            final List<ClosedLoop> with = new ArrayList<>();
+            final List<UkehiNode> checked = new ArrayList<>();
+            // Two clusters of each kind in this order, so that neither kind gains from being launched first.
+            for (final boolean hasChecks : new boolean[]{false, true, true, false})
+            {
+                final List<UkehiNode> cluster = clusters.launch(MEMBERS,
+                    context -> (hasChecks ? context : context.checkIntervalNs(0)).stateMachine(machine.get()));
+                (hasChecks ? with : without).add(load.apply(clusters.connect(cluster, null)));
+                checked.addAll(hasChecks ? cluster : List.of());
+            }
+            LocalClusters.compare("checks of " + name, without, with, TimeUnit.SECONDS.toMillis(seconds), TURN_MS);
+            if (checked.stream().anyMatch(node -> 0 == node.counter(NodeCounters.Kind.CHECKED_INDEX)))
             {
                 throw new IllegalStateException(
                     "no check has run: remove the setting " + NodeContext.CHECK_INTERVAL_PROP_NAME);

@@ -49,8 +49,10 @@ final class LedgerRates implements Callable<Integer>
             {
                 final ClosedLoop handwritten = launch(clusters, LedgerKind.HANDWRITTEN);
                 final ClosedLoop other = launch(clusters, kind);
-                LocalClusters.takeTurns(handwritten, other, Math.max(1, pairs / 2), load -> load.rate(TURN_MS));
-                final double[] rate = LocalClusters.takeTurns(handwritten, other, pairs, load -> load.rate(TURN_MS));
+                LocalClusters.takeTurns(
+                    List.of(handwritten), List.of(other), Math.max(1, pairs / 2), load -> load.rate(TURN_MS));
+                final double[] rate =
+                    LocalClusters.takeTurns(List.of(handwritten), List.of(other), pairs, load -> load.rate(TURN_MS));
                 System.out.printf("%s: %,.0f/s beside %,.0f/s handwritten; median ratio of %d pairs %.3f%n",
                     kind.name().toLowerCase(Locale.ROOT), rate[1], rate[0], pairs, rate[2]);
             }

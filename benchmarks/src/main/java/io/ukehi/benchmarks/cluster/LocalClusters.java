@@ -22,6 +22,9 @@ import org.agrona.IoUtil;
 /** Clusters in this process and their clients, which take turns under load and are closed together. */
 final class LocalClusters implements AutoCloseable
 {
+    /** A disk's latency drifts within a second. A p50 does not depend on rare work, so its turns can be short. */
+    private static final long LATENCY_TURN_MS = 50;
+
     private final Path directory;
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -59,16 +62,21 @@ final class LocalClusters implements AutoCloseable
 
     /** Prints what a feature costs in rate and in latency. The duration is that of the comparison of rates. */
     static void compare(
-        final String what, final ClosedLoop without, final ClosedLoop with, final long durationMs, final long turnMs)
+        final String what,
+        final List<ClosedLoop> without,
+        final List<ClosedLoop> with,
+        final long durationMs,
+        final long turnMs)
     {
         final int pairs = (int)Math.max(1, durationMs / (2 * turnMs));
         takeTurns(without, with, Math.max(1, pairs / 2), load -> load.rate(turnMs));
         final double[] rate = takeTurns(without, with, pairs, load -> load.rate(turnMs));
-        final double[] p50 = takeTurns(without, with, Math.max(1, pairs / 2), load -> load.p50Us(turnMs));
+        final int shortPairs = (int)Math.max(1, durationMs / 2 / (2 * LATENCY_TURN_MS));
+        final double[] p50 = takeTurns(without, with, shortPairs, load -> load.p50Us(LATENCY_TURN_MS));
         System.out.printf("%s, highest rate:  %,.0f/s without, %,.0f/s with; median ratio of %d pairs %s%n",
             what, rate[0], rate[1], pairs, ratioOf(rate));
         System.out.printf("%s, one in flight: p50 %.0f us without, %.0f us with; median ratio of %d pairs %s%n",
-            what, p50[0], p50[1], Math.max(1, pairs / 2), ratioOf(p50));
+            what, p50[0], p50[1], shortPairs, ratioOf(p50));
     }
 
     private static String ratioOf(final double[] turns)
@@ -78,17 +86,20 @@ final class LocalClusters implements AutoCloseable
 
     /**
      * Returns the medians of the first load, of the second, and of their ratio, and then the ends of the 95 %
-     * confidence interval of that ratio. Each load goes first in half the pairs.
+     * confidence interval of that ratio. Each load goes first in half the pairs, and its clusters alternate.
      */
     static double[] takeTurns(
-        final ClosedLoop first, final ClosedLoop second, final int pairs, final ToDoubleFunction<ClosedLoop> measure)
+        final List<ClosedLoop> first,
+        final List<ClosedLoop> second,
+        final int pairs,
+        final ToDoubleFunction<ClosedLoop> measure)
     {
         final double[][] results = new double[3][pairs];
         for (int i = 0; i < pairs; i++)
         {
             for (final int side : new int[]{i % 2, 1 - i % 2})
             {
-                results[side][i] = measure.applyAsDouble(0 == side ? first : second);
+                results[side][i] = measure.applyAsDouble((0 == side ? first : second).get(i / 2 % first.size()));
             }
             results[2][i] = results[1][i] / results[0][i];
         }

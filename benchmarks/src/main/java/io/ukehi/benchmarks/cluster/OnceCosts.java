@@ -102,7 +102,7 @@ final class OnceCosts implements Callable<Integer>
 
     private void compare(final String what, final Load without, final Load with, final long turnMs)
     {
-        LocalClusters.compare(what, without, with, TimeUnit.SECONDS.toMillis(seconds), turnMs);
+        LocalClusters.compare(what, List.of(without), List.of(with), TimeUnit.SECONDS.toMillis(seconds), turnMs);
     }
 
     private void measureMemory() throws IOException
