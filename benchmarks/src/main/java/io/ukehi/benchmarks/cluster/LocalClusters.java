@@ -103,7 +103,7 @@ final class LocalClusters implements AutoCloseable
             }
             results[2][i] = results[1][i] / results[0][i];
         }
-        // The number of pairs below the true median is binomial, whatever the noise is like.
+        // Each pair lies below the true median with a chance of one half, so the interval needs no model of the noise.
         final int outside = (int)Math.max(0, Math.round((pairs - 1.96 * Math.sqrt(pairs)) / 2) - 1);
         final double[] ratios = DoubleStream.of(results[2]).sorted().toArray();
         return DoubleStream.concat(Stream.of(results).mapToDouble(values -> ClosedLoop.median(values, pairs)),

@@ -45,13 +45,28 @@ final class MemberProcess implements AutoCloseable
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         final Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("UKEHI_"));
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        isolate(environment);
         environment.put("UKEHI_NO_BUILD", "1");
         environment.put("UKEHI_DATA_DIR", data.toString());
-        // -Xshare:auto is the JVM's default. It keeps a launcher from using an AOT cache, which another may lack.
-        environment.put("UKEHI_JAVA_OPTS", "-Xshare:auto -XX:MaxDirectMemorySize=" + options.directMemory() + " " +
-            String.join(" ", options.memberOptions));
+        environment.put("UKEHI_JAVA_OPTS",
+            "-XX:MaxDirectMemorySize=" + options.directMemory() + " " + String.join(" ", options.memberOptions));
+    }
+
+    /** Runs a launcher once, so that it prepares its AOT cache as it does for a user, and not in a measurement. */
+    static void prepare(final Path launcher) throws IOException
+    {
+        final ProcessBuilder version = new ProcessBuilder(launcher.toString(), "--version").inheritIO();
+        isolate(version.environment());
+        if (0 != version.start().onExit().join().exitValue())
+        {
+            throw new IllegalStateException(launcher + " does not run: build that release first");
+        }
+    }
+
+    private static void isolate(final Map<String, String> environment)
+    {
+        environment.keySet().removeIf(name -> name.startsWith("UKEHI_"));
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 
     String address()

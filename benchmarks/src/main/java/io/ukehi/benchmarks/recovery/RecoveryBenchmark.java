@@ -39,6 +39,7 @@ public final class RecoveryBenchmark implements Callable<Integer>
             {
                 final Path launcher = options.launchers.get(i).toAbsolutePath().normalize();
                 System.out.printf("%nlauncher %d: %s%n", i + 1, launcher);
+                MemberProcess.prepare(launcher);
                 try (StoreCluster cluster = new StoreCluster(options, launcher, scratch.path(), signal))
                 {
                     prepare(cluster);

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * A node as its HTTP endpoint and its program see it. It reads counters, and asks the duty cycle for values of one
@@ -47,6 +49,8 @@ final class ServedNode implements ServedMember
     private static final long CATCH_UP_POLL_MS = 5;
     /** Shorter than the time that the HTTP endpoint allows for a request. */
     private static final long ADMIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final List<String> STATUS_NAMES =
+        Stream.of(NodeCounters.Kind.values()).map(kind -> camelCase(kind.label())).toList();
 
     private final NodeContext context;
     private final NodeParts parts;
@@ -291,7 +295,7 @@ final class ServedNode implements ServedMember
         status.put("clusterIdentity", hex(report.clusterIdentity));
         for (final NodeCounters.Kind kind : NodeCounters.Kind.values())
         {
-            status.put(camelCase(kind.label()), report.get(kind));
+            status.put(STATUS_NAMES.get(kind.ordinal()), report.get(kind));
         }
         status.put("role", nameOf(NodeRole.get((short)report.get(NodeCounters.Kind.ROLE))));
         status.put("isDiskFull", parts.storage.log.isFull());
@@ -392,7 +396,7 @@ final class ServedNode implements ServedMember
     /** As text, because many programs would read such a random number of 64 bits as a double. */
     private static String hex(final long value)
     {
-        return String.format("%016x", value);
+        return HexFormat.of().toHexDigits(value);
     }
 
     private static String nameOf(final NodeRole role)

@@ -32,8 +32,9 @@ public final class Json
     private static String quoted(final String value)
     {
         final StringBuilder text = new StringBuilder("\"");
-        for (final int c : value.codePoints().toArray())
+        for (int at = 0; at < value.length(); at = value.offsetByCodePoints(at, 1))
         {
+            final int c = value.codePointAt(at);
             if ('"' == c || '\\' == c)
             {
                 text.append('\\').appendCodePoint(c);

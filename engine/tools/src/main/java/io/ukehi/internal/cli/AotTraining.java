@@ -13,6 +13,7 @@ import io.ukehi.kv.KvStateMachine;
 import io.ukehi.node.NodeContext;
 import io.ukehi.node.UkehiNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,7 +22,8 @@ import picocli.CommandLine;
 
 /**
  * The launcher runs this once after a build and keeps what the JVM has loaded and learnt, so that later commands start
- * faster, and nodes are sooner at full speed. It runs a cluster of three, commands that talk to it, and a load.
+ * faster, and nodes are sooner at full speed. It runs a cluster of three, commands that talk to it, a load, and a
+ * restart with a snapshot.
  * <p>
  * It does not use {@link UkehiTool}: with that class in the cache, every JVM would open the jars for picocli's
  * exceptions.
@@ -62,20 +64,12 @@ final class AotTraining
         int code = 1;
         try
         {
-            for (int id = 2; id <= SIZE; id++)
-            {
-                UkehiNode.launch(new NodeContext()
-                    .logger(new ProblemPrinter())
-                    .memberId(id)
-                    .dataDirectoryName(directory.resolve("node-" + id).toString())
-                    .aeronDirectoryName(directory.resolve("driver-" + id).toString())
-                    .httpEndpoint("localhost")
-                    .stateMachine(KvStateMachine.oneOf(SIZE)));
-            }
+            launch(2, directory);
+            final UkehiNode last = launch(SIZE, directory);
             code = QuickStart.run("put", "key", "value") | QuickStart.run("get", "key") |
                 new CommandLine(new ScanCommand()).execute();
             QuickStart.run("status");
-            load();
+            load(last, directory);
         }
         finally
         {
@@ -83,12 +77,28 @@ final class AotTraining
         }
     }
 
-    private static void load()
+    private static UkehiNode launch(final int id, final Path directory)
+    {
+        return UkehiNode.launch(new NodeContext()
+            .logger(new ProblemPrinter())
+            .memberId(id)
+            .dataDirectoryName(directory.resolve("node-" + id).toString())
+            .aeronDirectoryName(directory.resolve("driver-" + id).toString())
+            .httpEndpoint("localhost")
+            .stateMachine(KvStateMachine.oneOf(SIZE)));
+    }
+
+    /** The restarted member recovers its log, loads its snapshot and catches up during the second half. */
+    private static void load(final UkehiNode restarted, final Path directory)
     {
         try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true));
             DemoLoad load = new DemoLoad(client, VALUE_LENGTH))
         {
-            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS);
+            client.takeSnapshot(SIZE, Duration.ofNanos(LOAD_NS));
+            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS / 2);
+            restarted.close();
+            launch(SIZE, directory);
+            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS / 2);
         }
     }
 }
