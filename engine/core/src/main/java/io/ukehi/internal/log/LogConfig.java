@@ -60,7 +60,7 @@ public final class LogConfig
         return this;
     }
 
-    /** How much of the next segment is allocated between two fsyncs, in bytes. */
+    /** How much of the next segment is allocated between two short batches, in bytes. */
     public LogConfig allocationSliceLength(final int bytes)
     {
         allocationSliceLength = bytes;

@@ -29,6 +29,9 @@ final class SegmentSupply implements AutoCloseable
     /** Bytes prepared for each byte that is written. */
     private static final int PACE = 2;
 
+    /** The most slices in one step, which delays the next batch. */
+    private static final int MAX_SLICES = 16;
+
     /** A sealed segment and its new mapping, for the duty-cycle thread. */
     private record Sealed(LogSegment segment, StorageFile file)
     {
@@ -100,6 +103,17 @@ final class SegmentSupply implements AutoCloseable
     }
 
     /**
+     * The flusher takes one step after each batch, so the step must grow with the batches. Otherwise a member that
+     * catches up would find no next segment, and would drop all entries in flight at the end of each one.
+     */
+    private int dueLength()
+    {
+        final int slice = config.allocationSliceLength;
+        final long slices = Math.clamp(((long)PACE * usedLength - preparedLength) / slice, 1, MAX_SLICES);
+        return (int)Math.min(slices * slice, config.segmentLength);
+    }
+
+    /**
      * The duty cycle hands over a full segment. If the queue is full, the segment keeps its mapping, which costs only
      * memory.
      */
@@ -133,7 +147,7 @@ final class SegmentSupply implements AutoCloseable
      */
     int doWork(final long writtenTo)
     {
-        int workCount = isPreparationDue() ? prepare(config.allocationSliceLength) : 0;
+        int workCount = isPreparationDue() ? prepare(dueLength()) : 0;
         final StorageFile file = toClose.poll();
         if (null != file)
         {

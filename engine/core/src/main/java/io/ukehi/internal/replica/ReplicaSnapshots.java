@@ -318,9 +318,9 @@ final class ReplicaSnapshots
         }
         if (!catchUp.isUpToDate())
         {
-            return !schedule.hasIntervals(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
+            return !schedule.hasWaited(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
         }
-        return schedule.isAtOwnTime && !schedule.hasIntervals(2, applier.appliedBytes()) &&
+        return schedule.isAtOwnTime && !schedule.hasWaited(2, applier.appliedBytes()) &&
             !turns.isOwn(raft, schedule.stateLength, nowNs);
     }
 

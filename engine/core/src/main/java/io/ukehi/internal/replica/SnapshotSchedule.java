@@ -201,12 +201,25 @@ final class SnapshotSchedule
     /** The log would never reach the present length of a state that grows as fast. */
     private long amortizingBytes()
     {
-        final long bytes = (long)(Math.min(stateLength, earlierLength) / 100.0 * policy.logPercent());
-        return Math.min(bytes, policy.maxLogBytes());
+        return logFor(Math.min(stateLength, earlierLength));
+    }
+
+    private long logFor(final long snapshotLength)
+    {
+        return Math.min((long)(snapshotLength / 100.0 * policy.logPercent()), policy.maxLogBytes());
+    }
+
+    /**
+     * Whether a snapshot that is due has waited for so many intervals of log. They count by the present state, as the
+     * bound of the disk does. The interval of a state that has grown would end the wait far earlier.
+     */
+    boolean hasWaited(final int count, final long appliedBytes)
+    {
+        return (appliedBytes - lastBytes) / count >= Math.max(intervalBytes(), logFor(stateLength));
     }
 
     /** Whether the log since the last snapshot has so many times {@link #intervalBytes()}. */
-    boolean hasIntervals(final int count, final long appliedBytes)
+    private boolean hasIntervals(final int count, final long appliedBytes)
     {
         return (appliedBytes - lastBytes) / count >= intervalBytes();
     }
