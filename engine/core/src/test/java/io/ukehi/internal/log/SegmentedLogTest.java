@@ -126,6 +126,27 @@ class SegmentedLogTest
         assertTrue(harness.firstOfSegment(1) <= harness.log.lastIndex(), "another segment");
     }
 
+    /** Under such a load the flusher takes only one step for each batch. */
+    @Test
+    void shouldHaveTheNextSegmentReadyAlthoughEachBatchIsLongerThanASlice()
+    {
+        final int sliceLength = LogHarness.config(Durability.BATCH).allocationSliceLength;
+        harness = new LogHarness(storage, Durability.BATCH);
+        harness.segmentLength = 32 * sliceLength;
+        harness.open();
+        final int payloadLength = LogHarness.MAX_PAYLOAD_LENGTH;
+        for (int batch = 0; batch < 24; batch++)
+        {
+            for (int length = 0; length < 4 * sliceLength; length += EntryFrame.alignedLength(payloadLength))
+            {
+                assertTrue(harness.history.append(harness.log, payloadLength) > 0, "room for batch " + batch);
+            }
+            harness.log.flush();
+            harness.log.flusher().doWork();
+        }
+        assertTrue(harness.firstOfSegment(2) <= harness.log.lastIndex(), "a third segment");
+    }
+
     private int steps()
     {
         int steps = 0;

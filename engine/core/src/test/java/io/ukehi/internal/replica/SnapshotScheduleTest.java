@@ -93,6 +93,18 @@ class SnapshotScheduleTest
         assertEquals(List.of(100L, 400L, 800L, 1_200L), half.taken);
     }
 
+    /** A member that catches up would otherwise stop for a snapshot, because its last one was of a smaller state. */
+    @Test
+    void shouldLetASnapshotWaitAsLongAsThePresentStateAllows()
+    {
+        final Member member = new Member(POLICY.amortized(100, Long.MAX_VALUE), 10_000);
+        member.take(100);
+        member.schedule.stateLength = 20_000;
+        assertEquals(10_000, member.schedule.intervalBytes());
+        assertFalse(member.schedule.hasWaited(3, 1_000 + 59_999));
+        assertTrue(member.schedule.hasWaited(3, 1_000 + 60_000));
+    }
+
     /** The policy asks for the log of 1,500 entries. Each case gives the entries of 10 s, and the distance. */
     @ParameterizedTest
     @CsvSource({"1000000, 1600", "1500, 1600", "700, 800", "100, 100", "3, 100"})
