@@ -21,7 +21,7 @@ final class RebootMutants
             of("a transfer that was cut stays", 104, "snapshot/SnapshotOutput",
                 "deleteOtherTransfers(isReceived);", ""),
             of("a large state is written as often as a small one", 105, "replica/SnapshotSchedule",
-                "earlierLength) / 100.0", "earlierLength) / 200.0"),
+                "logFor(Math.min(stateLength, earlierLength))", "logFor(Math.min(stateLength, earlierLength)) / 2"),
             of("a snapshot is sent more slowly than the log grows", 106, "replica/SnapshotRates",
                 "raft.snapshotRate(sending", "raft.snapshotRate(policy.leastBytesPerSecond() + 0 * sending"),
             of("no log is kept for an absent member", 106, "replica/Retention",

@@ -52,7 +52,7 @@ final class MemberProcess implements AutoCloseable
             "-XX:MaxDirectMemorySize=" + options.directMemory() + " " + String.join(" ", options.memberOptions));
     }
 
-    /** Runs a launcher once, so that it prepares its AOT cache as it does for a user, and not in a measurement. */
+    /** Runs a launcher once, so that it builds and prepares its AOT cache as for a user, and not in a measurement. */
     static void prepare(final Path launcher) throws IOException
     {
         final ProcessBuilder version = new ProcessBuilder(launcher.toString(), "--version").inheritIO();
@@ -106,6 +106,12 @@ final class MemberProcess implements AutoCloseable
         {
             process.destroy();
         }
+    }
+
+    /** A launcher does without the cache in silence, as with an older JDK or in a directory that it cannot write. */
+    boolean hasAotCache()
+    {
+        return process.info().commandLine().orElse("").contains("-XX:AOTCache=");
     }
 
     boolean isAlive()

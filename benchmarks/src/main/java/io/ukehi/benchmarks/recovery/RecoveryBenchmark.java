@@ -60,6 +60,8 @@ public final class RecoveryBenchmark implements Callable<Integer>
     private void prepare(final StoreCluster cluster) throws IOException
     {
         cluster.start();
+        System.out.println("the members run " + (cluster.members.getFirst().hasAotCache() ? "with" : "WITHOUT") +
+            " an AOT cache");
         final long overwritten = (long)(options.rows() * options.overwrittenShare);
         time(String.format(Locale.ROOT, "stored %,d rows of %,d bytes", options.rows(), options.rowLength),
             () -> cluster.put(options.rows()));

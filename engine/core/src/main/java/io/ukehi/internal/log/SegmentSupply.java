@@ -16,7 +16,8 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
  * <p>
  * The next segment is prepared twice as fast as the present one fills, so it is ready when that is half full. Preparing
  * it at once would cause thousands of page faults in a row. That would keep a CPU busy for a tenth of a second or more,
- * on every member at about the same time, and slow down the duty cycles.
+ * on every member at about the same time, and slow down the duty cycles. A step is longer if the preparation is behind:
+ * after long batches, and once after a start, a truncation or a full disk.
  * <p>
  * The duty-cycle thread calls the methods with "duty" in their first sentence, and the flusher calls {@link #doWork()}.
  * Either thread may call the others while the flusher rests.

@@ -250,7 +250,7 @@ final class ReplicaSnapshots
         measureState();
         retention.onCycle(raft, applier.appliedIndex(), schedule.stateLength, Math.max(0, takenBytes()), nowNs);
         schedule.isShortOfSpace = retention.needsSnapshot();
-        schedule.isLogFull = log.isFull();
+        schedule.isBehind = !catchUp.isUpToDate();
         schedule.freeLength = retention.freeLength;
         schedule.isCountingEntries = !isPolicyDefault || applier.decider().hasDefaultSnapshots();
         schedule.isAtOwnTime = policy.isByBytes() && checks.coverState();

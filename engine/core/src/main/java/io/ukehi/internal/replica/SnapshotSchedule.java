@@ -29,7 +29,10 @@ final class SnapshotSchedule
 {
     private static final long SECOND_NS = 1_000_000_000L;
 
-    /** No snapshot waits for a common index, or for the member to catch up, beyond this many intervals of log. */
+    /**
+     * No snapshot waits for a common index beyond this many intervals of log. That also limits its {@linkplain
+     * #hasWaited wait} for the member to catch up.
+     */
     static final int MAX_INTERVALS = 3;
     private static final int SHORT_STEP_ENTRIES = 16;
     /** A snapshot after fewer segments than this may free none. */
@@ -48,7 +51,7 @@ final class SnapshotSchedule
     boolean isCountingEntries = true;
     boolean isAtOwnTime;
     boolean isShortOfSpace;
-    boolean isLogFull;
+    boolean isBehind;
     /** Expected length of the next snapshot. */
     long stateLength;
     /** What the state machine counts. Unlike {@link #stateLength}, it can fall below the last snapshot's length. */
@@ -57,6 +60,8 @@ final class SnapshotSchedule
     long freeLength = Long.MAX_VALUE;
     /** The state's length at the last snapshot, or at the start. */
     private long earlierLength = Long.MAX_VALUE;
+    /** Whether the last snapshot has not become durable, and whether that was only a moment ago. */
+    private boolean isUnfinished;
     private boolean hasFailed;
     private long failedNs;
     /** Room for the last snapshot, less the state's size then, if the disk was too full for it. */
@@ -133,8 +138,8 @@ final class SnapshotSchedule
     {
         // The snapshot needs room, and so does the log that accrues while it is written.
         final long spare = Math.clamp(freeLength - stateLength - stateLength / 4, stateLength / 16, stateLength / 2);
-        // A full log grows no more. The entries before an attempt that met a full disk are still in it.
-        final boolean isRepeated = isLogFull && !hasFailed && Long.MIN_VALUE != failedSurplus;
+        // The entries before a failed attempt are still in the log. Further ones may never come, or take the new room.
+        final boolean isRepeated = isUnfinished && !hasFailed;
         // An attempt that cannot fit would take the last free byte from the log, and from other programs.
         return isShortOfSpace && freeLength - Math.max(0, stateSize) > failedSurplus &&
             (isRepeated || appliedBytes - lastBytes >= Math.max(MIN_FREED_SEGMENTS * policy.segmentLength(), spare));
@@ -179,8 +184,9 @@ final class SnapshotSchedule
         }
         final long stop = (index / policy.entries() + 1) * policy.entries();
         // A cycle applies a limited number of bytes, so the short steps need to begin only that much earlier.
+        final long soonBytes = appliedBytes + 2L * CommandApplier.MAX_BATCH_LENGTH;
         final boolean isNear = policy.isByBytes() && !isBeyondSteps(appliedBytes) &&
-            hasIntervals(MAX_INTERVALS, appliedBytes + 2L * CommandApplier.MAX_BATCH_LENGTH);
+            (isBehind ? hasWaited(MAX_INTERVALS, soonBytes) : hasIntervals(MAX_INTERVALS, soonBytes));
         return isNear ? Math.min(stop, (index / SHORT_STEP_ENTRIES + 1) * SHORT_STEP_ENTRIES) : stop;
     }
 
@@ -291,6 +297,7 @@ final class SnapshotSchedule
     void onBegun(final long appliedBytes, final long nowNs)
     {
         isRequested = false;
+        isUnfinished = false;
         hasFailed = false;
         failedSurplus = Long.MIN_VALUE;
         retryNs = Math.clamp(2 * retryNs, MIN_RETRY_NS, MAX_RETRY_NS);
@@ -303,6 +310,7 @@ final class SnapshotSchedule
     /** The snapshot has not become durable. The entries that made it due still count, so the next one must wait. */
     void onFailed(final long nowNs)
     {
+        isUnfinished = true;
         hasFailed = true;
         failedNs = nowNs;
     }

@@ -105,6 +105,18 @@ class SnapshotScheduleTest
         assertTrue(member.schedule.hasWaited(3, 1_000 + 60_000));
     }
 
+    @Test
+    void shouldRepeatASnapshotForSpaceThatWasGivenUp()
+    {
+        final SnapshotSchedule schedule = new Member(POLICY.amortized(100, Long.MAX_VALUE), 50_000).schedule;
+        schedule.isShortOfSpace = true;
+        schedule.isAtOwnTime = true;
+        schedule.onBegun(0, 0);
+        schedule.onFailed(0);
+        assertFalse(schedule.isDue(7, 0, 0, null, 1));
+        assertTrue(schedule.isDue(7, 0, 0, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
+    }
+
     /** The policy asks for the log of 1,500 entries. Each case gives the entries of 10 s, and the distance. */
     @ParameterizedTest
     @CsvSource({"1000000, 1600", "1500, 1600", "700, 800", "100, 100", "3, 100"})
@@ -300,7 +312,6 @@ class SnapshotScheduleTest
         assertTrue(schedule.isDue(700, 0, 7_000, null, 0));
 
         assertFalse(schedule.isDue(700, 0, 10, null, 0));
-        schedule.isLogFull = true;
         schedule.onFailed(0);
         assertFalse(schedule.isDue(700, 0, 10, null, 0));
         assertTrue(schedule.isDue(700, 0, 10, null, SnapshotPolicy.MIN_LOG_WAIT_NS));

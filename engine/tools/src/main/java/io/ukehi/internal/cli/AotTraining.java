@@ -32,10 +32,13 @@ import picocli.CommandLine;
  */
 final class AotTraining
 {
+    static final String FAILED = "the training has ended early: ";
+
     private static final int SIZE = 3;
     private static final int RATE = 10_000;
     private static final int VALUE_LENGTH = 64;
-    private static final long LOAD_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LOAD_NS = TimeUnit.MILLISECONDS.toNanos(700);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private AotTraining()
@@ -71,6 +74,11 @@ final class AotTraining
             QuickStart.run("status");
             load(last, directory);
         }
+        catch (final RuntimeException ex)
+        {
+            // What the JVM has learnt so far is still worth keeping.
+            System.err.println(FAILED + ex);
+        }
         finally
         {
             System.exit(code);
@@ -88,17 +96,20 @@ final class AotTraining
             .stateMachine(KvStateMachine.oneOf(SIZE)));
     }
 
-    /** The restarted member recovers its log, loads its snapshot and catches up during the second half. */
+    /** The restarted member recovers its log, loads its snapshot and joins again during the last load. */
     private static void load(final UkehiNode restarted, final Path directory)
     {
         try (UkehiClient client = UkehiClient.connect(new ClientContext().embeddedDriver(true));
             DemoLoad load = new DemoLoad(client, VALUE_LENGTH))
         {
-            client.takeSnapshot(SIZE, Duration.ofNanos(LOAD_NS));
-            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS / 2);
+            final Runnable write = () ->
+                load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS);
+            write.run();
+            client.takeSnapshot(SIZE, SNAPSHOT_TIMEOUT);
+            write.run();
             restarted.close();
             launch(SIZE, directory);
-            load.generator(new SleepingIdleStrategy(PAUSE_NS), LoadObserver.NONE).openLoop(RATE, 0, LOAD_NS / 2);
+            write.run();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ukehi.internal.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.DatagramSocket;
@@ -38,6 +39,7 @@ class AotTrainingTest
             assertTrue(process.waitFor(40, TimeUnit.SECONDS));
             assertEquals(0, process.exitValue(), Files.readString(output));
             assertTrue(Files.isDirectory(own.resolve("node-1")));
+            assertFalse(Files.readString(output).contains(AotTraining.FAILED), Files.readString(output));
             assertTrue(Files.notExists(foreign));
         }
         finally
