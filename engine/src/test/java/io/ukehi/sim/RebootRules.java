@@ -22,6 +22,7 @@ final class RebootRules
     private boolean isCalm = true;
     /** The term of the leader that has seen a member go; 0 if there is none. */
     private long awayTerm;
+    private int awayStep;
 
     RebootRules(final Reboots world)
     {
@@ -67,6 +68,12 @@ final class RebootRules
         final boolean isOverdue = machine.position - machine.snapshotPosition > 5 * interval / 2;
         Violation.check(!isBehind || isOverdue || settings.isDiskSmall(),
             "a member catches up before it writes a snapshot", member.id, member.replica.appliedIndex());
+
+        final boolean isVoterAway = positions.size() - awayStep > BEHIND_STEPS &&
+            world.members.subList(0, settings.size()).stream().anyMatch(other -> null == other.replica);
+        final boolean mayWait = hasTimeForTurns() && settings.hasDigest() && !settings.isPausing() &&
+            machine.position - machine.snapshotPosition < 5 * interval / 4;
+        Violation.check(!isVoterAway || !mayWait, "a snapshot waits for a voter that is away", member.id, awayStep);
     }
 
     void afterStep()
@@ -121,6 +128,7 @@ final class RebootRules
     void onAway(final RebootMember leader)
     {
         awayTerm = null == leader ? 0 : leader.replica.raft().term();
+        awayStep = positions.size();
     }
 
     /** A member has caught up. Only a leader keeps log for others, so a new one may have none. */

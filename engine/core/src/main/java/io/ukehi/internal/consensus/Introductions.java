@@ -208,13 +208,13 @@ final class Introductions
         }
     }
 
-    boolean isOtherVoterOccupied()
+    boolean isOtherVoterOccupied(final boolean isAbsenceCounted)
     {
         boolean isOccupied = false;
         for (int i = 0; i < state.membership.peerCount(); i++)
         {
             final Peer peer = state.peers.of(state.membership.peer(i));
-            isOccupied |= peer.isOccupied && state.membership.isVoter(i) && state.isPresent(peer);
+            isOccupied |= state.membership.isVoter(i) && (state.isPresent(peer) ? peer.isOccupied : isAbsenceCounted);
         }
         return isOccupied;
     }

@@ -780,10 +780,14 @@ public final class Raft implements PeerHandler
         introductions.occupied(isOccupied);
     }
 
-    /** Whether another voter is present, and has said that it is {@linkplain #occupied occupied}. */
-    public boolean isOtherVoterOccupied()
+    /**
+     * Whether another voter is present, and has said that it is {@linkplain #occupied occupied}.
+     *
+     * @param isAbsenceCounted whether an absent voter counts as occupied, too.
+     */
+    public boolean isOtherVoterOccupied(final boolean isAbsenceCounted)
     {
-        return introductions.isOtherVoterOccupied();
+        return introductions.isOtherVoterOccupied(isAbsenceCounted);
     }
 
     /** Highest index that a peer is known to hold durably; 0 if this node does not lead or the id is no peer's. */

@@ -197,7 +197,7 @@ public final class Replica
         if (!isRecovering)
         {
             raft.onCycle(nowNs, epochNs);
-            raft.occupied(catchUp.entries() > 0 || null != snapshots && snapshots.isInTurn(raft));
+            raft.occupied(!catchUp.isUpToDate() || null != snapshots && snapshots.isInTurn(raft));
             raft.deferCommitted(null != snapshots && snapshots.needsRoom());
             reads.onCycle();
         }

@@ -321,7 +321,7 @@ final class ReplicaSnapshots
             return !schedule.hasWaited(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
         }
         return schedule.isAtOwnTime && !schedule.hasWaited(2, applier.appliedBytes()) &&
-            !turns.isOwn(raft, schedule.stateLength, nowNs);
+            !turns.isOwn(raft, schedule.stateLength, false, nowNs);
     }
 
     /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
@@ -493,7 +493,7 @@ final class ReplicaSnapshots
         {
             return policy.sliceLength();
         }
-        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, nowNs) ||
+        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, true, nowNs) ||
             schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {

@@ -8,6 +8,9 @@ import io.ukehi.internal.consensus.Raft;
  * A member tells the others that it is <b>occupied</b> while it writes a snapshot or catches up. One whose snapshot is
  * due waits until no other voter is occupied, and then for a moment that depends on its rank, so that two do not begin
  * at once. The leader comes last. Turns only spare the clients: if a message is lost, two members write together.
+ * <p>
+ * A member that has not frozen its state also waits for an absent voter. Each commit then needs this member, and the
+ * absent one may be loading its state, which it cannot tell yet.
  */
 final class SnapshotTurns
 {
@@ -26,14 +29,18 @@ final class SnapshotTurns
         this.memberId = memberId;
     }
 
-    /** Whether this member may begin to write a snapshot of about this length. Called in each cycle of the wait. */
-    boolean isOwn(final Raft raft, final long length, final long nowNs)
+    /**
+     * Whether this member may begin to write a snapshot of about this length. Called in each cycle of the wait.
+     *
+     * @param isFrozen whether the state is frozen already. It then takes more and more memory while it waits.
+     */
+    boolean isOwn(final Raft raft, final long length, final boolean isFrozen, final long nowNs)
     {
         if (!isNeeded(raft, length))
         {
             return true;
         }
-        final boolean isTaken = raft.isOtherVoterOccupied();
+        final boolean isTaken = raft.isOtherVoterOccupied(!isFrozen);
         waitingSinceNs = isWaiting ? waitingSinceNs : nowNs;
         freeSinceNs = isWaiting && !isTaken ? freeSinceNs : nowNs;
         isWaiting = true;
