@@ -29,6 +29,8 @@ final class Introductions
         this.runIds = runIds;
         this.copies = copies;
         this.ownAddress = state.config.address.getBytes(StandardCharsets.US_ASCII);
+        // A member introduces itself while it loads and replays its state.
+        own.isOccupied = true;
     }
 
     /** See {@link PeerHandler#isAdmitted}. */

@@ -10,7 +10,7 @@ import io.ukehi.internal.consensus.Raft;
  * at once. The leader comes last. Turns only spare the clients: if a message is lost, two members write together.
  * <p>
  * A member that has not frozen its state also waits for an absent voter. Each commit then needs this member, and the
- * absent one may be loading its state, which it cannot tell yet.
+ * absent one will have to catch up.
  */
 final class SnapshotTurns
 {
