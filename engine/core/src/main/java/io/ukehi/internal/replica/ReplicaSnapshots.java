@@ -42,6 +42,10 @@ final class ReplicaSnapshots
     /** Without a result of its check, a snapshot waits for this many times the least log, plus the state's length. */
     private static final int UNCHECKED_LOGS = 16;
 
+    /** The waits for an absent voter and for a turn end after so many intervals. Turns need the time in between. */
+    private static final double ABSENCE_INTERVALS = 1.5;
+    private static final double TURN_INTERVALS = 2;
+
     /** A longer copy of the sessions is not kept for the next snapshot. */
     private static final int MAX_KEPT_LENGTH = 8 * 1024 * 1024;
     /** Election timeouts for which a snapshot that somebody needs waits for a check. */
@@ -320,8 +324,9 @@ final class ReplicaSnapshots
         {
             return !schedule.hasWaited(SnapshotSchedule.MAX_INTERVALS, applier.appliedBytes());
         }
-        return schedule.isAtOwnTime && !schedule.hasWaited(2, applier.appliedBytes()) &&
-            !turns.isOwn(raft, schedule.stateLength, false, nowNs);
+        final long bytes = applier.appliedBytes();
+        return schedule.isAtOwnTime && !schedule.hasWaited(TURN_INTERVALS, bytes) &&
+            !turns.isOwn(raft, schedule.stateLength, !schedule.hasWaited(ABSENCE_INTERVALS, bytes), nowNs);
     }
 
     /** Whether somebody waits for a snapshot, or the disk needs one now. Catching up fills it quickly. */
@@ -493,7 +498,7 @@ final class ReplicaSnapshots
         {
             return policy.sliceLength();
         }
-        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, true, nowNs) ||
+        if (!hasTurn && (isPressing() || turns.isOwn(raft, frozenLength, false, nowNs) ||
             schedule.isAtSetLimit(applier.appliedBytes(), nowNs) ||
             applier.appliedBytes() - begunBytes >= Math.max(frozenLength, policy.minLogBytes())))
         {

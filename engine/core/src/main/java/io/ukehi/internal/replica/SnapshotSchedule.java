@@ -40,6 +40,8 @@ final class SnapshotSchedule
 
     /** Election timeouts for which a leader with a damaged snapshot waits for a commit. */
     private static final int COMMIT_TIMEOUTS = 20;
+    /** The wait after a failed snapshot doubles so often, because each attempt costs the clients time. */
+    private static final int MAX_DOUBLINGS = 3;
     private static final long MIN_RETRY_NS = SECOND_NS / 10;
     private static final long MAX_RETRY_NS = 60 * SECOND_NS;
     private static final DirectBuffer NO_SESSIONS = new UnsafeBuffer(new byte[0]);
@@ -63,6 +65,8 @@ final class SnapshotSchedule
     /** Whether the last snapshot has not become durable, and whether that was only a moment ago. */
     private boolean isUnfinished;
     private boolean hasFailed;
+    /** Failed snapshots in a row before the last one. */
+    private int earlierFailures;
     private long failedNs;
     /** Room for the last snapshot, less the state's size then, if the disk was too full for it. */
     private long failedSurplus = Long.MIN_VALUE;
@@ -113,7 +117,7 @@ final class SnapshotSchedule
             return true;
         }
         final long bytes = appliedBytes - lastBytes;
-        hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS;
+        hasFailed &= nowNs - failedNs < SnapshotPolicy.MIN_LOG_WAIT_NS << earlierFailures;
         final boolean isByLog = isCountingEntries && policy.entries() > 0 && (isForSpace(appliedBytes) ||
             (isAtOwnTime ? isLongEnough(entries, bytes, newest, clusterTimeNs) :
                 isCommon(index, entries, appliedBytes, newest, clusterTimeNs)));
@@ -219,7 +223,7 @@ final class SnapshotSchedule
      * Whether a snapshot that is due has waited for so many intervals of log. They count by the present state, as the
      * bound of the disk does. The interval of a state that has grown would end the wait far earlier.
      */
-    boolean hasWaited(final int count, final long appliedBytes)
+    boolean hasWaited(final double count, final long appliedBytes)
     {
         return (appliedBytes - lastBytes) / count >= Math.max(intervalBytes(), logFor(stateLength));
     }
@@ -297,6 +301,7 @@ final class SnapshotSchedule
     void onBegun(final long appliedBytes, final long nowNs)
     {
         isRequested = false;
+        earlierFailures = isUnfinished ? Math.min(earlierFailures + 1, MAX_DOUBLINGS) : 0;
         isUnfinished = false;
         hasFailed = false;
         failedSurplus = Long.MIN_VALUE;

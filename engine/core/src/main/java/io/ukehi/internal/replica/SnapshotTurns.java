@@ -9,8 +9,8 @@ import io.ukehi.internal.consensus.Raft;
  * due waits until no other voter is occupied, and then for a moment that depends on its rank, so that two do not begin
  * at once. The leader comes last. Turns only spare the clients: if a message is lost, two members write together.
  * <p>
- * A member that has not frozen its state also waits for an absent voter. Each commit then needs this member, and the
- * absent one will have to catch up.
+ * For a while, a member also waits for an absent voter, because the cluster has one member less to spare, and that one
+ * will have to catch up. A frozen state does not wait for it, since it takes more and more memory.
  */
 final class SnapshotTurns
 {
@@ -32,15 +32,15 @@ final class SnapshotTurns
     /**
      * Whether this member may begin to write a snapshot of about this length. Called in each cycle of the wait.
      *
-     * @param isFrozen whether the state is frozen already. It then takes more and more memory while it waits.
+     * @param isAbsenceCounted whether it also waits for absent voters.
      */
-    boolean isOwn(final Raft raft, final long length, final boolean isFrozen, final long nowNs)
+    boolean isOwn(final Raft raft, final long length, final boolean isAbsenceCounted, final long nowNs)
     {
         if (!isNeeded(raft, length))
         {
             return true;
         }
-        final boolean isTaken = raft.isOtherVoterOccupied(!isFrozen);
+        final boolean isTaken = raft.isOtherVoterOccupied(isAbsenceCounted);
         waitingSinceNs = isWaiting ? waitingSinceNs : nowNs;
         freeSinceNs = isWaiting && !isTaken ? freeSinceNs : nowNs;
         isWaiting = true;

@@ -115,6 +115,11 @@ class SnapshotScheduleTest
         schedule.onFailed(0);
         assertFalse(schedule.isDue(7, 0, 0, null, 1));
         assertTrue(schedule.isDue(7, 0, 0, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
+
+        schedule.onBegun(0, 0);
+        schedule.onFailed(0);
+        assertFalse(schedule.isDue(7, 0, 0, null, SnapshotPolicy.MIN_LOG_WAIT_NS));
+        assertTrue(schedule.isDue(7, 0, 0, null, 2 * SnapshotPolicy.MIN_LOG_WAIT_NS));
     }
 
     /** The policy asks for the log of 1,500 entries. Each case gives the entries of 10 s, and the distance. */
