@@ -65,7 +65,7 @@ final class MemberProcess implements AutoCloseable
 
     private static void isolate(final Map<String, String> environment)
     {
-        environment.keySet().removeIf(name -> name.startsWith("UKEHI_"));
+        environment.keySet().removeIf(name -> name.startsWith("UKEHI_") && !"UKEHI_NO_BUILD".equals(name));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 

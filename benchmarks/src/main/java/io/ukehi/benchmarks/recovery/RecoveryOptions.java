@@ -52,10 +52,11 @@ final class RecoveryOptions
         description = "Bytes of a row: a key of " + StorePuts.KEY_LENGTH + " bytes, and its value.")
     long rowLength;
 
-    @Option(names = "--rate", defaultValue = "15000", description = "Puts due each second; 0 for no load.")
+    @Option(names = "--rate", defaultValue = "15000", converter = RateConverter.class,
+        description = "Puts due each second; 0 for no load.")
     long rate;
 
-    @Option(names = "--overwrite", paramLabel = "FRACTION", defaultValue = "0.25",
+    @Option(names = "--overwrite", paramLabel = "FRACTION", defaultValue = "0.25", converter = ShareConverter.class,
         description = "The share of the rows that is overwritten between the snapshots and the first scenario.")
     double overwrittenShare;
 
@@ -96,8 +97,6 @@ final class RecoveryOptions
         require(rowLength >= MIN_ROW_LENGTH && rowLength <= MAX_ROW_LENGTH,
             "--length must be from " + MIN_ROW_LENGTH + " to " + MAX_ROW_LENGTH + " bytes");
         require(rows() > 0, "--state is smaller than one row: write it with a unit, as in 400m");
-        require(rate >= 0, "--rate must be 0 or more");
-        require(overwrittenShare >= 0 && overwrittenShare <= 1, "--overwrite must be from 0 to 1, as in 0.25");
         require(rounds > 0, "--rounds must be 1 or more");
         require(timeoutS > 0, "--timeout must be 1s or more");
         require(intervalS > 0 && intervalS <= durationS, "--interval must be from 1s to the --duration");
@@ -136,6 +135,32 @@ final class RecoveryOptions
     Duration timeout()
     {
         return Duration.ofSeconds(timeoutS);
+    }
+
+    static final class RateConverter implements ITypeConverter<Long>
+    {
+        @Override
+        public Long convert(final String text)
+        {
+            if (!text.matches("\\d{1,9}"))
+            {
+                throw new TypeConversionException("'" + text + "' is no rate: write only digits, as in 15000");
+            }
+            return Long.valueOf(text);
+        }
+    }
+
+    static final class ShareConverter implements ITypeConverter<Double>
+    {
+        @Override
+        public Double convert(final String text)
+        {
+            if (!text.matches("0?\\.\\d+|0|1(\\.0+)?"))
+            {
+                throw new TypeConversionException("'" + text + "' is no fraction from 0 to 1, such as 0.25");
+            }
+            return Double.valueOf(text);
+        }
     }
 
     static final class SizeConverter implements ITypeConverter<Long>

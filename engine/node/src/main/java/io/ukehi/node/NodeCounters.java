@@ -340,7 +340,8 @@ public final class NodeCounters implements AutoCloseable
             case TIMER_COUNT -> to.gauge("ukehi_timers_pending", "Pending timers of the state machine", value);
             case TIMER_LIMIT -> to.gauge("ukehi_timers_limit", "Pending timers at which a new one is refused", value);
             case LAG_ENTRIES -> to.gauge("ukehi_lag_entries", "Entries that a member lacks while it is behind", value);
-            case CATCH_UP_SECONDS -> to.gauge("ukehi_catch_up_seconds", "Estimate for them; -1 if unknown", value);
+            case CATCH_UP_SECONDS -> to.gauge(
+                "ukehi_catch_up_seconds", "Estimated time until the member has caught up; -1 if unknown", value);
             case CHECKED_INDEX, DIFFERENT_INDEX, UNDECIDED_INDEX, STATE_DIFFERENCE_COUNT, REPLY_DIFFERENCE_COUNT,
                 FAILED_COUNT -> addOfChecks(kind, value, to);
             case KEY_COUNT, KEY_BYTES, KEY_LIMIT, KEY_REFUSED_COUNT, SENDER_COUNT, SENDER_IDLE_SECONDS ->

@@ -34,6 +34,10 @@ public final class ScratchDirectory implements AutoCloseable
      */
     public static ScratchDirectory open(final Path path) throws IOException
     {
+        if (Files.exists(path) && !Files.isDirectory(path))
+        {
+            throw new IllegalStateException("--directory: " + path + " is a file: name an empty or a new directory");
+        }
         if (Files.exists(path) && !isScratch(path))
         {
             throw new IllegalStateException(
