@@ -25,6 +25,7 @@ final class Digester implements TableDigests
     /** Odd, and 2^64 divided by the golden ratio. */
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
     private static final int ROTATION = 29;
+    private static final int STRIPE_LENGTH = 4 * Long.BYTES;
 
     private final CommandApplier applier;
     private final CheckPolicy policy;
@@ -68,17 +69,21 @@ final class Digester implements TableDigests
      * Every reply passes here, and XXH64 would cost a short command some percent of its rate. Each step is a bijection,
      * so replies that differ in one word have different hashes. The log records the result, so it must never change.
      */
-    private static long hashOf(final DirectBuffer reply, final int length)
+    static long hashOf(final DirectBuffer reply, final int length)
     {
         reply.boundsCheck(0, length);
         final byte[] array = reply.byteArray();
         final long end = reply.addressOffset() + length;
         long at = reply.addressOffset();
         long hash = length * MULTIPLIER;
+        if (length >= 2 * STRIPE_LENGTH)
+        {
+            hash = hashOfStripes(array, at, length / STRIPE_LENGTH, hash);
+            at += length - length % STRIPE_LENGTH;
+        }
         for (; end - at >= Long.BYTES; at += Long.BYTES)
         {
-            final long word = UnsafeApi.getLong(array, at);
-            hash = mix(hash, ByteOrder.LITTLE_ENDIAN == BufferUtil.NATIVE_BYTE_ORDER ? word : Long.reverseBytes(word));
+            hash = mix(hash, wordAt(array, at));
         }
         long rest = 0;
         for (; at < end; at++)
@@ -86,6 +91,30 @@ final class Digester implements TableDigests
             rest = rest << Byte.SIZE | UnsafeApi.getByte(array, at) & 0xFF;
         }
         return mix(hash, rest);
+    }
+
+    /** The CPU works on four lanes at once, whereas each step of one lane has to wait for the step before. */
+    private static long hashOfStripes(final byte[] array, final long begin, final int count, final long seed)
+    {
+        long first = seed;
+        long second = seed;
+        long third = seed;
+        long fourth = seed;
+        for (int i = 0; i < count; i++)
+        {
+            final long at = begin + (long)i * STRIPE_LENGTH;
+            first = mix(first, wordAt(array, at));
+            second = mix(second, wordAt(array, at + Long.BYTES));
+            third = mix(third, wordAt(array, at + 2 * Long.BYTES));
+            fourth = mix(fourth, wordAt(array, at + 3 * Long.BYTES));
+        }
+        return mix(mix(mix(mix(seed, first), second), third), fourth);
+    }
+
+    private static long wordAt(final byte[] array, final long at)
+    {
+        final long word = UnsafeApi.getLong(array, at);
+        return ByteOrder.LITTLE_ENDIAN == BufferUtil.NATIVE_BYTE_ORDER ? word : Long.reverseBytes(word);
     }
 
     private static long mix(final long hash, final long word)
