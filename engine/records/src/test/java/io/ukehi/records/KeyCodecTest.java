@@ -49,6 +49,9 @@ class KeyCodecTest
         pin(int.class, Integer.MIN_VALUE, "00 00 00 00");
         pin(long.class, 258L, "80 00 00 00 00 00 01 02");
         pin(String.class, "a\u00e9", "61 c3 a9 00 00");
+        pin(String.class, "", "00 00");
+        pin(String.class, "\u0001a\u007f", "01 61 7f 00 00");
+        pin(String.class, "\u0080", "c2 80 00 00");
         pin(String.class, "a\0", "61 00 ff 00 00");
         pin(byte[].class, new byte[]{0, -1}, "00 ff ff 00 00");
         pin(Side.class, Side.BOTH, "9c 40");

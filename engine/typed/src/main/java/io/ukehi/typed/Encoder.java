@@ -37,6 +37,12 @@ final class Encoder
     /** For tests and reports. Its message has names that differ between builds, so it goes into no reply. */
     RuntimeException lastFailure;
 
+    /** The text whose bytes are in {@link #key}, and how it was encoded; null if they are those of another key. */
+    private String lastKey;
+    private Codec<?> lastKeyCodec;
+    private int lastKeyVersion;
+    private int lastKeyLength;
+
     Encoder(final Services services)
     {
         this.services = services;
@@ -54,6 +60,24 @@ final class Encoder
             place.onNotEncodable(codec, object, ex);
             throw refusal(ex, place);
         }
+    }
+
+    /** Encodes a key into {@link #key}, and returns its length. A command often uses one key several times in a row. */
+    <K> int encodeKey(final Codec<K> codec, final K object, final Place place)
+    {
+        if (object != lastKey || codec != lastKeyCodec || version != lastKeyVersion || null == object)
+        {
+            lastKey = null;
+            lastKeyLength = encode(codec, object, key, place);
+            // Other keys may change, or cost little to encode.
+            if (object instanceof final String text)
+            {
+                lastKey = text;
+                lastKeyCodec = codec;
+                lastKeyVersion = version;
+            }
+        }
+        return lastKeyLength;
     }
 
     /** Gives the codec only its own bytes, because a flyweight would read past the end of a short command. */

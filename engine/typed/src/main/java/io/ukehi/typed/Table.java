@@ -213,7 +213,7 @@ public final class Table<K, V>
 
     private int encode(final K key)
     {
-        return encoder.encode(keys, key, encoder.key, aKey);
+        return encoder.encodeKey(keys, key, aKey);
     }
 
     DirectBuffer bytesOf(final K key)

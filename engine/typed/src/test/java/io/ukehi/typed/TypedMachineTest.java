@@ -45,6 +45,7 @@ class TypedMachineTest
     {
         final Table<Key, Note> notes = table(1, Key.class, Note.class);
         final Table<Long, String> events = table(2, Long.class, String.class);
+        final Table<String, String> names = table(3, String.class, String.class);
         final MessageType<Note> news = messages(1, Note.class);
 
         Scripted()
@@ -292,6 +293,21 @@ class TypedMachineTest
         script = (machine, context) -> machine.notes.first().orElseThrow(() -> new Refused("none")).toString();
         assertEquals("none", assertThrows(Refused.class, () -> tester.query("")).getMessage());
         assertThrows(StateMachineException.class, () -> run((machine, context) -> Integer.parseInt("x")));
+    }
+
+    @Test
+    void shouldEncodeATextKeyAgainAfterAnotherKeyOrAFailure()
+    {
+        final String name = "alice";
+        final Scripted machine = tester.machine(Scripted.class);
+        run((scripted, context) -> scripted.names.put(name, "one"));
+        assertTrue(machine.names.contains(name));
+        assertFalse(machine.events.contains(7L));
+        assertTrue(machine.names.contains(name));
+        assertThrows(Refused.class, () -> machine.names.contains("half a pair: " + (char)0xD800));
+        assertThrows(Refused.class, () -> machine.names.contains(null));
+        assertEquals(Optional.of("one"), machine.names.get(name));
+        assertFalse(machine.names.contains("bob"));
     }
 
     @Test

@@ -46,10 +46,14 @@ public final class Format
         final ObjIntConsumer<String> onOmitted)
     {
         checked(version);
-        // Each access to a table encodes a key. For the commonest one, the output would cost more than the access.
+        // Each access to a table encodes a key. For the commonest ones, the output would cost more than the access.
         if (isKey && Plain.LONG == shape && value instanceof final Long number)
         {
             return KeyFormat.putLong(number, buffer, offset);
+        }
+        if (isKey && Plain.STRING == shape && value instanceof final String text && KeyFormat.isPlain(text))
+        {
+            return KeyFormat.putPlain(text, buffer, offset);
         }
         return encodeThroughOutput(value, buffer, offset, version, onOmitted);
     }

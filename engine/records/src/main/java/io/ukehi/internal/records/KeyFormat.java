@@ -13,6 +13,7 @@ final class KeyFormat
 {
     private static final int ESCAPED_ZERO = 0x00FF;
     private static final int END = 0x0000;
+    private static final int MAX_PLAIN_LENGTH = 256;
 
     private KeyFormat()
     {
@@ -40,6 +41,29 @@ final class KeyFormat
     {
         buffer.putLong(offset, key ^ Long.MIN_VALUE, ByteOrder.BIG_ENDIAN);
         return Long.BYTES;
+    }
+
+    /** Whether a text is short, and each of its characters is one byte of a key. */
+    static boolean isPlain(final String text)
+    {
+        if (text.length() > MAX_PLAIN_LENGTH)
+        {
+            return false;
+        }
+        int allBits = 0;
+        for (int i = 0; i < text.length(); i++)
+        {
+            allBits |= text.charAt(i) | text.charAt(i) - 1;
+        }
+        return 0 == allBits >>> 7;
+    }
+
+    /** Writes a key that is one {@linkplain #isPlain plain} text, with the bytes of its coder. Returns the length. */
+    static int putPlain(final String text, final MutableDirectBuffer buffer, final int offset)
+    {
+        // The end comes first, so that a buffer without room stays as it is.
+        buffer.putShort(offset + text.length(), (short)END);
+        return buffer.putStringWithoutLengthAscii(offset, text) + Short.BYTES;
     }
 
     private static Coder ofRecord(final Shape.RecordOf shape, final String path)
