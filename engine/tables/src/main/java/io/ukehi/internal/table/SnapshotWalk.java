@@ -105,8 +105,9 @@ public final class SnapshotWalk
     {
         long skipsLeft = SKIPS + (hasBegun ? Math.min(tree.insertions() - seenInsertions, MAX_EXTRA_SKIPS) : 0);
         seenInsertions = tree.insertions();
-        long live = seek(tree);
-        long old = seek(kept);
+        long live = tree.seek(position, 0, positionLength, hasBegun);
+        // The walk has passed no kept record.
+        long old = kept.locateFirst();
         while (unwritten > 0)
         {
             Invariant.check(Arena.NULL != live || Arena.NULL != old, "a frozen record stays until it is written");
@@ -131,8 +132,8 @@ public final class SnapshotWalk
                 moveTo(record);
                 if (order >= 0)
                 {
-                    free(kept, record);
-                    old = seek(kept);
+                    freeFirst(kept);
+                    old = kept.locateFirst();
                 }
             }
             if (order <= 0)
@@ -143,16 +144,11 @@ public final class SnapshotWalk
         return true;
     }
 
-    private void free(final Tree holder, final long record)
+    private void freeFirst(final Tree holder)
     {
-        holder.locate(record);
+        final long record = holder.locateFirst();
         holder.remove();
         arena.free(record, TreeRecord.length(arena, record));
-    }
-
-    private long seek(final Tree records)
-    {
-        return records.seek(position, 0, positionLength, hasBegun);
     }
 
     private int compare(final long a, final long b)
@@ -192,7 +188,7 @@ public final class SnapshotWalk
         for (; count < limit && !abandoned.isEmpty(); count++)
         {
             final Tree records = abandoned.getLast();
-            free(records, records.seekLast());
+            freeFirst(records);
             if (0 == records.size())
             {
                 abandoned.removeLast().release();

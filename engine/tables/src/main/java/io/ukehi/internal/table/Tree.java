@@ -164,6 +164,24 @@ public final class Tree
         lastLeafDepth = depth;
     }
 
+    /** Locates the least record, without a comparison of keys. Returns it; {@link Arena#NULL} if the tree is empty. */
+    long locateFirst()
+    {
+        lastLeafDepth = NOT_LOCATED;
+        long node = root;
+        for (leafDepth = 0; nodes.level(node) > 0; leafDepth++)
+        {
+            pathNodes[leafDepth] = node;
+            pathSlots[leafDepth] = 0;
+            node = nodes.child(node, 0);
+        }
+        pathNodes[leafDepth] = node;
+        pathSlots[leafDepth] = 0;
+        isFound = size > 0;
+        leafDepth = isFound ? leafDepth : NOT_LOCATED;
+        return isFound ? nodes.record(node, 0) : Arena.NULL;
+    }
+
     /** Looks for the key of a record. */
     public long locate(final long record)
     {
