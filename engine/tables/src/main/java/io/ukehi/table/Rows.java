@@ -116,6 +116,7 @@ final class Rows
             tree.replace(record);
             onUnlinked(old);
         }
+        cache.remember(this, record);
         layout++;
         tables.undo.add(old, record);
     }

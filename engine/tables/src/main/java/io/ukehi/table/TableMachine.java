@@ -112,6 +112,7 @@ public abstract class TableMachine implements StateMachine
         this.capacity = capacity;
         this.hasOwnCapacity = hasOwnCapacity;
         this.tables = new Tables();
+        this.tables.cache.limitBy(capacity);
         this.services = new DeferredServices(tables);
         this.reports = new RefusalReports(services);
         this.fills = new Fills(tables, services, reports);
@@ -508,6 +509,7 @@ public abstract class TableMachine implements StateMachine
         if (!hasOwnCapacity)
         {
             capacity = MemoryRule.capacity(MemoryRule.direct() / groups, nodeBytes + WRITE_MEMORY);
+            tables.cache.limitBy(capacity);
         }
     }
 

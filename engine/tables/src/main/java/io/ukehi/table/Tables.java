@@ -243,6 +243,7 @@ final class Tables implements Arena.Owner
     {
         access.stop();
         all.forEach(rows -> rows.walk.forget());
+        cache.clear();
         arena.close();
     }
 

@@ -175,7 +175,14 @@ public final class TreeRecord
         }
         if (keyLength > Long.BYTES)
         {
-            return 0 == compare(key, keyOffset, keyLength, arena, record);
+            long difference = 0;
+            for (int at = 0; at < keyLength; at += Long.BYTES)
+            {
+                // The last word may overlap the one before.
+                final int offset = Math.min(at, keyLength - Long.BYTES);
+                difference |= key.getLong(keyOffset + offset) ^ arena.getLong(record, KEY_OFFSET + offset);
+            }
+            return 0 == difference;
         }
         // Even the shortest block has this word. Only the bytes of the key count.
         final long word = Long.reverseBytes(littleEndian(arena.getLong(record, KEY_OFFSET)));

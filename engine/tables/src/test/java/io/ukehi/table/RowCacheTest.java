@@ -1,0 +1,93 @@
+package io.ukehi.table;
+
+import static io.ukehi.table.ScriptedMachine.get;
+import static io.ukehi.table.ScriptedMachine.put;
+import static io.ukehi.table.ScriptedMachine.remove;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+class RowCacheTest
+{
+    private static final int ROWS = 150_000;
+
+    private static byte[] name(final int number)
+    {
+        return ("account-" + number).getBytes(US_ASCII);
+    }
+
+    private static void fill(final ScriptedMachine machine, final IntFunction<byte[]> keys)
+    {
+        for (int i = 0; i < ROWS; i++)
+        {
+            final byte[] key = keys.apply(i);
+            machine.command(() -> put(machine.table, key, key));
+        }
+    }
+
+    /** Reads each row twice, and returns how many rows needed the tree. */
+    private static long searches(final ScriptedMachine machine, final IntFunction<byte[]> keys)
+    {
+        final long before = machine.tables().cache.searchCount;
+        for (int i = 0; i < ROWS; i++)
+        {
+            assertArrayEquals(keys.apply(i), get(machine.table, keys.apply(i)));
+        }
+        return machine.tables().cache.searchCount - before;
+    }
+
+    @Test
+    void shouldFindNearlyAllRowsWithoutTheTreeInTheMemoryThatTheManualNames()
+    {
+        for (final IntFunction<byte[]> keys : new Keys[]{RowCacheTest::name, ScriptedMachine::key})
+        {
+            final ScriptedMachine machine = new ScriptedMachine();
+            fill(machine, keys);
+            assertTrue(searches(machine, keys) < ROWS / 10);
+            assertTrue(machine.tables().cache.length() <= 26L * ROWS);
+            machine.close();
+            assertEquals(0, machine.tables().cache.length());
+        }
+    }
+
+    private interface Keys extends IntFunction<byte[]>
+    {
+    }
+
+    @Test
+    void shouldStayWithinItsLimitAndStillFindEveryRow()
+    {
+        try (ScriptedMachine machine = new ScriptedMachine(8 << 20, 1))
+        {
+            fill(machine, RowCacheTest::name);
+            assertTrue(searches(machine, RowCacheTest::name) > ROWS / 10);
+            assertTrue(machine.tables().cache.length() <= 1 << 20);
+        }
+    }
+
+    @Test
+    void shouldForgetRowsThatAreRemovedOrUndone()
+    {
+        try (ScriptedMachine machine = new ScriptedMachine())
+        {
+            machine.command(() -> put(machine.table, name(1), name(1)));
+            machine.command(() -> put(machine.table, name(2), name(2)));
+            machine.command(() -> remove(machine.table, name(2)));
+            machine.command(() ->
+            {
+                put(machine.table, name(1), name(1_000_000));
+                put(machine.table, name(3), name(3));
+                throw RefusedException.WRITE_LIMIT;
+            });
+            assertArrayEquals(name(1), get(machine.table, name(1)));
+            assertNull(get(machine.table, name(2)));
+            assertNull(get(machine.table, name(3)));
+            assertNull(get(machine.all.get(1), name(1)));
+        }
+    }
+}
